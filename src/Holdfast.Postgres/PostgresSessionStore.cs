@@ -41,7 +41,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
 
     /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
     /// <param name="options">The configuration of the store.</param>
-    /// <param name="time">Measures waits. Entries end by the clock of the database.</param>
+    /// <param name="time">Measures waits. Entries end by the clock of the database, unless other clocks outvote it.</param>
     /// <param name="logger">Gets changes of the hosts, but never a key, a value or the password.</param>
     /// <param name="meters">Creates the meter. If null, the store creates one.</param>
     /// <exception cref="FormatException">The URL cannot be read.</exception>
@@ -75,7 +75,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger,
-            needsMajority: options.ReadsStandbys
+            options.ReadsStandbys
         );
         StoreMetrics metrics = _metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
@@ -107,7 +107,9 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         ReadStatement statement = new(Vacuum, () => NowMs);
-        StandbyReads = options.ReadsStandbys ? new(Hosts, servers, statement, metrics, options.Timeout, time) : null;
+        StandbyReads = options.ReadsStandbys
+            ? new(Hosts, servers, statement, CreateProbeRead, metrics, options.Timeout, time)
+            : null;
         _reads = new(
             _links[..options.Connections].Select(link => new Reader(link, statement, metrics, _writeHealth)),
             options.CompletesInline,
@@ -252,8 +254,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         cancellationToken.ThrowIfCancellationRequested();
 
         // With a primary, a short obstacle is a wait that requests survive too.
-        bool isHopeless =
-            !_opening.IsDone || !(Hosts.HasPrimary || (StandbyReads is { } standbys && standbys.FindProblem() is null));
+        bool isHopeless = !_opening.IsDone || !(Hosts.HasPrimary || StandbyReads is { MayAnswer: true });
         string? readProblem = isHopeless ? _opening.FindObstacle() : null;
         readProblem ??= (await ReadAsync(s_readinessKey, cancellationToken).ConfigureAwait(false)).Reason;
         if (readProblem is not null)
@@ -280,9 +281,11 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     internal Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken) =>
         _opening.WaitForPrimaryAsync(cancellationToken);
 
+    private Read CreateProbeRead() => new([s_readinessKey], static (_, _) => false, WaitingFor(_options.Timeout));
+
     private async Task OpenAndSweepAsync()
     {
         await _opening.RunAsync().ConfigureAwait(false);
-        await Sweeper.RunAsync().ConfigureAwait(false);
+        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, _time).RunAsync()).ConfigureAwait(false);
     }
 }

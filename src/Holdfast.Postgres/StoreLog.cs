@@ -45,4 +45,10 @@ internal static partial class StoreLog
         "The status cannot name what keeps vacuum from Holdfast's tables: {Problem}. Allow that for Holdfast's user, or monitor long transactions yourself"
     )]
     public static partial void VacuumUnchecked(this ILogger logger, string problem);
+
+    [LoggerMessage(609, LogLevel.Warning, "{Warning}")]
+    public static partial void ClockWrong(this ILogger logger, string warning);
+
+    [LoggerMessage(610, LogLevel.Information, "The clocks of PostgreSQL's hosts and of this machine agree again")]
+    public static partial void ClocksAgree(this ILogger logger);
 }

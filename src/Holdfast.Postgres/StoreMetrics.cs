@@ -43,6 +43,11 @@ internal sealed class StoreMetrics : IDisposable
             () => ReadStates(hosts),
             description: "1 for the state that a host is in, and 0 for the others"
         );
+        meter.CreateObservableGauge(
+            "holdfast_postgres_clock_ahead_seconds",
+            () => hosts.Clock.Deviations.Select(clock => new Measurement<double>(clock.AheadMs / 1000.0, ClockLabel(clock.Name))),
+            description: "How far a clock is ahead of the time by which sessions expire; 0 while it is within a second"
+        );
         Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Guaranteed);
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);
         Gauge("commits_waiting", "1 while writes fail for lack of a synchronous standby", copies => copies.LacksStandby ? 1 : 0);
@@ -91,6 +96,8 @@ internal sealed class StoreMetrics : IDisposable
     public void CountRemoved(long entries) => _removed.Add(entries);
 
     private static KeyValuePair<string, object?> LabelOf(string operation) => new("operation", operation);
+
+    private static KeyValuePair<string, object?> ClockLabel(string name) => new("clock", name);
 
     private static IEnumerable<Measurement<int>> ReadStates(HostWatch hosts) =>
         from host in hosts.Read()

@@ -70,13 +70,16 @@ internal sealed class Sweeper(
     /// <summary>Where the next batch must begin. That includes the rows that were skipped because of a lock.</summary>
     private const string RestSql = "SELECT coalesce(min(due_at_ms), $2) FROM holdfast_entries WHERE due_at_ms BETWEEN $1 AND $2";
 
-    /// <summary>No batch is repeated for that long. The last logout before that time stays, because an instance may still look for it.</summary>
+    /// <summary>The last logout before <c>$2</c> stays, because an instance may still look for it.</summary>
     private const string ReceiptsSql = $"""
         DELETE FROM holdfast_receipts WHERE $1 > 0 AND writer IN (
-          SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND writer IS DISTINCT FROM (
-            SELECT writer FROM holdfast_receipts WHERE written_at < now() - interval '2 hours' AND {Receipt.OfLogoutsSql} LIMIT 1)
+          SELECT writer FROM holdfast_receipts WHERE written_at < $2 AND writer IS DISTINCT FROM (
+            SELECT writer FROM holdfast_receipts WHERE written_at < $2 AND {Receipt.OfLogoutsSql} LIMIT 1)
           LIMIT $1 FOR UPDATE SKIP LOCKED)
         """;
+
+    /// <summary>No batch is repeated for that long.</summary>
+    private static readonly TimeSpan s_receiptsKeptFor = TimeSpan.FromHours(2);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
@@ -145,10 +148,11 @@ internal sealed class Sweeper(
             startsOver |= _progress.Server != primary.Answer.StartedAt;
             Progress progress = startsOver ? new(primary.Answer.StartedAt, horizon?.NextXid ?? 0) : _progress;
             long untilMs = clock.Read().CertainMs - GraceMs;
+            DateTime oldReceipts = DateTimeOffset.FromUnixTimeMilliseconds(hosts.NowMs).UtcDateTime - s_receiptsKeptFor;
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
                 Statement("SET LOCAL synchronous_commit = off"),
-                Statement(ReceiptsSql, Value(startsOver ? BatchReceipts : 0)),
+                Statement(ReceiptsSql, Value(startsOver ? BatchReceipts : 0), Value(oldReceipts)),
                 Statement($"SELECT {UseIndexesSql}"),
                 Statement(s_entriesSql, Value(untilMs), Value(BatchRows), Value(historyMs), Value(progress.UntilMs)),
                 Statement(RestSql, Value(progress.UntilMs), Value(untilMs))

@@ -28,7 +28,7 @@ internal sealed partial class PostgresServer : IDisposable
         else
         {
             RunAsOwner("pg_basebackup", "-D", Data, "-d", primary.Url, "--write-recovery-conf", "--checkpoint=fast");
-            primary.Ask("ALTER SYSTEM SET synchronous_standby_names = '*'");
+            primary.Ask("ALTER SYSTEM SET synchronous_standby_names = 'walreceiver'");
             primary.Ask("SELECT pg_reload_conf()");
         }
 

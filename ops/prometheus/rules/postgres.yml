@@ -27,7 +27,7 @@ groups:
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgressecondprimary
       - alert: PostgresHostOut
-        expr: sum by (job, instance, host) (holdfast_postgres_host_state{state=~"down|silent|starting"}) == 1
+        expr: sum by (job, instance, host) (holdfast_postgres_host_state{state=~"down|silent|starting|unfollowed"}) == 1
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -52,6 +52,14 @@ groups:
           summary: 'Instance {{ $labels.instance }} could not read from the standbys if the primary fell silent'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresstandbyreadsunready
+      - alert: PostgresClockWrong
+        expr: max by (job, instance, clock) (abs(holdfast_postgres_clock_ahead_seconds)) > 0
+        for: 10s
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Instance {{ $labels.instance }} finds the clock of {{ $labels.clock }} wrong by {{ $value | humanizeDuration }}'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/fix/README.md#postgresclockwrong
       # Only the set-up of 'holdfast setup' has this job. Each Patroni there uses the etcd of its own machine.
       - alert: PostgresFailoverUnready
         expr: up{job="holdfast-patroni"} == 0 or time() - patroni_dcs_last_seen{job="holdfast-patroni"} > 60

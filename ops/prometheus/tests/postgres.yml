@@ -73,6 +73,18 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="PostgresStandbyReadsUnready", alertstate="firing", instance="a", job="holdfast", severity="ticket"}', value: 1 }
 
+  - name: a clock that is wrong for 20 seconds is a ticket
+    interval: 5s
+    input_series:
+      - { series: 'holdfast_postgres_clock_ahead_seconds{job="holdfast", instance="a", clock="db1:5432"}', values: "0x11 -7200x3 0x20" }
+      - { series: 'holdfast_postgres_clock_ahead_seconds{job="holdfast", instance="a", clock="instance"}', values: "0x40" }
+    promql_expr_test:
+      - { eval_time: 55s, expr: 'ALERTS{alertname="PostgresClockWrong", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 75s
+        expr: ALERTS{alertname="PostgresClockWrong", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresClockWrong", alertstate="firing", clock="db1:5432", instance="a", job="holdfast", severity="ticket"}', value: 1 }
+
   - name: a dead Patroni or etcd is a ticket
     interval: 15s
     input_series:

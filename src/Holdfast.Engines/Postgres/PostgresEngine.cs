@@ -68,18 +68,23 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
         var standbyProblem = Store.StandbyReads?.FindProblem();
+        var clockWarning = Store.Hosts.Clocks.Warning;
         string?[] warnings =
         [
             Store.Hosts.Loss,
+            clockWarning,
             Store.Vacuum.Warning,
+            Store.StandbyReads is null ? null : PrimaryStatus.FindAsynchronousStandby(Store.Hosts.Read()),
             standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}.",
         ];
-        if (standbyProblem is not null && status.Health == StatusHealth.Healthy)
+        if ((clockWarning ?? standbyProblem) is not null && status.Health == StatusHealth.Healthy)
         {
             status = status with
             {
                 Health = StatusHealth.Degraded,
-                Summary = "All sessions are served, but standby reads are not ready.",
+                Summary = clockWarning is null
+                    ? "All sessions are served, but standby reads are not ready."
+                    : "All sessions are served, but a clock is wrong.",
             };
         }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Npgsql;
@@ -21,8 +22,17 @@ internal sealed class Link : IAsyncDisposable
     private readonly NpgsqlConnection _connection;
     private readonly Socket _socket;
 
-    private Link(NpgsqlDataSource source, NpgsqlConnection connection) =>
+    private Link(NpgsqlDataSource source, NpgsqlConnection connection)
+    {
         (_source, _connection, _socket) = (source, connection, SocketOf(ConnectorOf(connection)));
+        IsLocal =
+            (_socket.LocalEndPoint, _socket.RemoteEndPoint) is not (IPEndPoint own, IPEndPoint other)
+            || IPAddress.IsLoopback(other.Address)
+            || other.Address.Equals(own.Address);
+    }
+
+    /// <summary>True if the other end is on this machine.</summary>
+    public bool IsLocal { get; }
 
     public bool IsOpen { get; private set; } = true;
 

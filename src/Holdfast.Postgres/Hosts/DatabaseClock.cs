@@ -1,24 +1,24 @@
 namespace Holdfast.Postgres.Hosts;
 
-/// <summary>The time of the primary, carried forward between its answers by this machine's steady clock.</summary>
+/// <summary>The time of one host, carried forward between its answers by this machine's steady clock.</summary>
 /// <param name="guessMs">The time at the zero of the steady clock, until the first answer.</param>
 internal sealed class DatabaseClock(double guessMs)
 {
     /// <summary>Two clocks drift apart by at most this fraction of the time.</summary>
-    private const double Drift = 0.0002;
+    public const double Drift = 0.0002;
 
     private double _offsetMs = guessMs;
 
-    /// <summary>The offsets that fit all answers since the last step of the primary's clock.</summary>
+    /// <summary>The offsets that fit all answers since the last step of the host's clock.</summary>
     private (double Least, double Most, TimeSpan At) _bounds = (double.MinValue, double.MaxValue, default);
 
-    /// <summary>How far <see cref="NowMs"/> can be from the primary's time; 0 until the first answer.</summary>
-    public long ErrorMs { get; private set; }
+    /// <summary>How far the estimate can be from the host's time; 0 until the first answer.</summary>
+    private long ErrorMs { get; set; }
 
-    public long NowMs(TimeSpan now) => (long)(Volatile.Read(ref _offsetMs) + now.TotalMilliseconds);
+    public ClockReading Read(string name) => new(name, _offsetMs, ErrorMs);
 
     /// <summary>
-    /// The primary has read its clock between the question and the answer. The estimate moves only as far as that demands, so
+    /// The host has read its clock between the question and the answer. The estimate moves only as far as that demands, so
     /// a late answer does not disturb it.
     /// </summary>
     public void Note(double databaseMs, TimeSpan askedAt, TimeSpan now)
@@ -29,6 +29,6 @@ internal sealed class DatabaseClock(double guessMs)
         _bounds = _bounds.Least <= _bounds.Most ? _bounds : (least, most, now);
         double offsetMs = Math.Clamp(_offsetMs, least, most);
         ErrorMs = (long)Math.Ceiling(Math.Max(offsetMs - _bounds.Least, _bounds.Most - offsetMs));
-        Volatile.Write(ref _offsetMs, offsetMs);
+        _offsetMs = offsetMs;
     }
 }

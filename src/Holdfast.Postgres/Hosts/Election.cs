@@ -9,8 +9,12 @@ namespace Holdfast.Postgres.Hosts;
 /// serves only while its news of the other hosts is younger than <see cref="Lease"/>, and uses a new primary only after
 /// that time. By then, the others have asked it or are waiting. A host that keeps answering late is not waited for, or a slow
 /// standby would stop all requests.
+/// <para>
+/// With standby reads, no primary commits without a standby. So a promotion alone changes nothing: a primary takes over when a
+/// standby follows it, and serves while most hosts are on its timeline. No other primary can get a commit confirmed meanwhile.
+/// </para>
 /// </remarks>
-/// <param name="needsMajority">Whether the primary of three or more hosts is used only while most of them answer.</param>
+/// <param name="needsMajority">Whether the primary of three or more hosts is used only while most of them follow it.</param>
 internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsMajority = false)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
@@ -50,11 +54,10 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
 
     public bool HasPrimary => _hosts[LastPrimary].State == HostState.Primary && !IsIsolated;
 
+    private bool NeedsFollowers => needsMajority && _hosts.Length > 2;
+
     /// <summary>This instance may be cut off together with the primary. It would then not see the promotion of another host.</summary>
-    private bool IsIsolated =>
-        needsMajority
-        && _hosts.Length > 2
-        && _hosts.Count(host => host.Answer is not null || host.State == HostState.Starting) <= _hosts.Length / 2;
+    private bool IsIsolated => !IsFollowedByMost(knownSince: TimeSpan.MinValue);
 
     /// <param name="askedAt">The answer may be as old as its question.</param>
     public void Answered(int host, HostAnswer answer, TimeSpan askedAt, TimeSpan now)
@@ -72,6 +75,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
         {
             Answer = answer,
             StandbyName = answer.Replication.OwnName ?? _hosts[host].StandbyName,
+            ConfiguredName = answer.ConfiguredName,
         };
         _knownAt[host] = askedAt;
         Saw(answer, now);
@@ -103,7 +107,8 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
     /// <summary>Notes a server that any connection has led to. If it was promoted, the server in use ends for good.</summary>
     public void Saw(HostAnswer answer, TimeSpan now)
     {
-        if (Succession.Current is { } current && answer.Replaces(current))
+        Succession.NoteStream(answer);
+        if (Succession.Current is { } current && answer.Replaces(current) && MayTakeOver(answer))
         {
             Succession.Accept(answer, now);
         }
@@ -112,10 +117,12 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
     }
 
     /// <summary>Returns the host that gets requests now, or null.</summary>
-    public int? Choose(TimeSpan now)
+    /// <param name="isWrite">A standby must confirm a write anyway, so a write does not wait for recent news of slow standbys.</param>
+    public int? Choose(TimeSpan now, bool isWrite = false)
     {
         int primary = Array.FindIndex(_hosts, host => host.State == HostState.Primary);
-        return primary < 0 || IsIsolated || IsNew(now) || HasJustTurnedReadOnly(now) || FindUnknown(primary, now) is not null
+        bool isFollowed = IsFollowedByMost(knownSince: isWrite ? TimeSpan.MinValue : now - Lease);
+        return primary < 0 || !isFollowed || IsNew(now) || HasJustTurnedReadOnly(now) || FindUnknown(primary, now) is not null
             ? null
             : primary;
     }
@@ -134,9 +141,10 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
             return $"{unknown.Address} has not said yet whether it was promoted";
         }
 
-        if (IsIsolated)
+        if (!IsFollowedByMost(knownSince: now - Lease))
         {
-            return $"too many hosts of PostgreSQL do not answer, and may have replaced {_hosts[primary].Address} as the primary";
+            return "too many hosts of PostgreSQL do not answer or are on other timelines, and may have replaced "
+                + $"{_hosts[primary].Address} as the primary";
         }
 
         if (HasJustTurnedReadOnly(now))
@@ -150,6 +158,32 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
     private bool IsNew(TimeSpan now) => now - (Succession.ChangedAt ?? (_hosts.Length > 1 ? _firstPrimaryAt : null)) < Lease;
 
     private bool HasJustTurnedReadOnly(TimeSpan now) => now - Succession.ReadOnlySince < ReadOnlyPause;
+
+    /// <param name="knownSince">Older answers of standbys do not count.</param>
+    private bool IsFollowedByMost(TimeSpan knownSince)
+    {
+        if (!NeedsFollowers)
+        {
+            return true;
+        }
+
+        int followers = 0;
+        for (int host = 0; host < _hosts.Length; host++)
+        {
+            if (_hosts[host].Answer is { } answer && Succession.Current is { } primary)
+            {
+                followers += Succession.IsCurrent(answer) || (answer.MayFollow(primary) && _knownAt[host] >= knownSince) ? 1 : 0;
+            }
+        }
+
+        return followers > _hosts.Length / 2;
+    }
+
+    /// <summary>The primary must have a standby too, because two promotions can give two timelines one number.</summary>
+    private bool MayTakeOver(HostAnswer primary) =>
+        !NeedsFollowers
+        || Succession.IsCurrent(primary)
+        || (primary.Replication.Connected != 0 && _hosts.Any(host => host.Answer?.MayFollow(primary) is true));
 
     /// <summary>The primary needs no recent answer, because each statement checks which server it has reached.</summary>
     private HostReport? FindUnknown(int primary, TimeSpan now)
@@ -186,6 +220,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
             (HostState state, string? problem) = answer switch
             {
                 { Timeline: null } => (HostState.Standby, null),
+                _ when !MayTakeOver(answer) && Succession.FindNewerTimeline(answer) is null => (StateWithoutFollower(host), null),
                 _ when !contenders.Exists(one => one.StartedAt == answer.StartedAt) => (HostState.Replaced, Advise(answer)),
 
                 // Instances could choose differently between two, so neither is used.
@@ -199,22 +234,26 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
         string Advise(HostAnswer old) =>
             objection is not null ? "it is not used beside a host that takes writes. Keep it, because that host may lack sessions"
             : contenders.Count > 0 ? "stop it, and make it a standby"
-            : $"this instance has seen timeline {Succession.Current?.Timeline}. Make the newer primary reachable. If this one "
+            : $"this instance has seen timeline {Succession.FindNewerTimeline(old)}. Make the newer primary reachable. If this one "
                 + "is a restore that you want to serve, restart all instances of Holdfast. Sessions that were logged out "
                 + $"since it left timeline {old.Timeline} are then back";
     }
+
+    /// <summary>At the start, the primary often answers before its standbys.</summary>
+    private HostState StateWithoutFollower(int primary) =>
+        _hosts[primary].State == HostState.Connecting && _knownAt.Contains(null) ? HostState.Connecting : HostState.Unfollowed;
 
     /// <summary>The primaries that no promotion has replaced. One that takes writes goes before those that do not.</summary>
     private List<HostAnswer> FindContenders()
     {
         List<HostAnswer> primaries =
         [
-            .. _hosts.Select(host => host.Answer).OfType<HostAnswer>().Where(one => one.Timeline is not null),
+            .. _hosts.Select(host => host.Answer).OfType<HostAnswer>().Where(one => !one.IsStandby && MayTakeOver(one)),
         ];
         List<HostAnswer> contenders =
         [
             .. primaries
-                .Where(one => Succession.Current?.Replaces(one) != true && !primaries.Exists(other => other.Replaces(one)))
+                .Where(one => Succession.FindNewerTimeline(one) is null && !primaries.Exists(other => other.Replaces(one)))
                 .DistinctBy(one => one.StartedAt),
         ];
         return contenders.Exists(one => !one.IsReadOnly) ? contenders.FindAll(one => !one.IsReadOnly) : contenders;

@@ -20,6 +20,18 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
 
     public bool IsStandby => Timeline is null;
 
+    /// <summary>On a standby: the timeline that it streams now. Null without a stream, or if the user may not see it.</summary>
+    public long? StreamedTimeline { get; init; }
+
+    /// <summary>On a standby without a stream: the newest timeline of which it may have confirmed a commit. Null if that is not known.</summary>
+    public long? NewestTimeline { get; init; }
+
+    /// <summary>The name that the host's settings give it as a standby, whatever its role. Null if that is not known.</summary>
+    public string? ConfiguredName { get; init; }
+
+    /// <summary>Null on a standby, and with a <see cref="ReceiptProblem"/>.</summary>
+    public Markers? Markers { get; init; }
+
     /// <summary>True if the table of entries is there, and no restore is still filling it.</summary>
     public bool HasTables { get; init; }
 
@@ -34,6 +46,10 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
         IsSerializable == other.IsSerializable && Replication.CommitLevel == other.Replication.CommitLevel;
 
     public bool MayShareClusterWith(HostAnswer other) => Cluster is null || other.Cluster is null || Cluster == other.Cluster;
+
+    /// <summary>True for a standby on that primary's timeline, and for one that hides its timeline from Holdfast's user.</summary>
+    public bool MayFollow(HostAnswer primary) =>
+        IsStandby && MayShareClusterWith(primary) && (StreamedTimeline ?? NewestTimeline ?? primary.Timeline) == primary.Timeline;
 
     /// <summary>True if a promotion lies between the other server and this one.</summary>
     public bool Replaces(HostAnswer other) =>

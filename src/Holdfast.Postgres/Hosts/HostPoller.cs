@@ -9,7 +9,7 @@ namespace Holdfast.Postgres.Hosts;
 /// A connection stays with its server when the name moves. So the poller keeps to the open connections while they lead to a primary
 /// that takes writes. Otherwise it connects again, until the name leads to one.
 /// </remarks>
-internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeProvider time)
+internal sealed class HostPoller(int host, Server server, Probe probe, HostWatch watch, TimeProvider time)
 {
     /// <summary>After so many intervals, a question is asked again on a new connection.</summary>
     private const int IntervalsUntilReconnect = Election.IntervalsUntilSilentAtStart;
@@ -24,7 +24,6 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
 
-    private readonly Probe _probe = new();
     private Link? _link;
     private bool _mustReconnect;
 
@@ -167,29 +166,31 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
         (HostAnswer answer, double clockMs, int backend) = await Probe.AskRoleAsync(connection).ConfigureAwait(false);
         TimeSpan clockReadBy = watch.Now;
         _link!.NoteBackend(backend); // the pool may get this link
-        HostAnswer? earlier = withDetails || Report.State == HostState.Behind ? null : Report.Answer;
+        HostAnswer? earlier =
+            withDetails || Report.State is HostState.Behind or HostState.Unfollowed or HostState.Connecting
+                ? null
+                : Report.Answer;
         (Receipt? sought, Receipt? newest) = (watch.LastLogout, null);
         bool isKnown = earlier?.StartedAt == answer.StartedAt && earlier.IsStandby == answer.IsStandby;
         if (isKnown)
         {
             answer = earlier! with { IsReadOnly = answer.IsReadOnly };
+            answer = answer.IsStandby ? await probe.AskTimelineAsync(connection, answer).ConfigureAwait(false) : answer;
         }
         else
         {
-            (answer, newest) = await _probe.AskDetailsAsync(connection, answer, (long)clockMs, sought).ConfigureAwait(false);
+            long nowMs = (long)clockMs - watch.Clock.PrimaryAheadMs;
+            (answer, newest) = await probe.AskDetailsAsync(connection, answer, nowMs, sought).ConfigureAwait(false);
         }
 
         watch.Update(election =>
         {
             election.Answered(host, answer, askedAt, watch.Now);
-            if (election.Hosts[host].State == HostState.Primary)
+            watch.Clocks.Note(election, host, clockMs, (askedAt, clockReadBy), _link.IsLocal);
+            if (election.Hosts[host].State == HostState.Primary && !isKnown && answer.ReceiptProblem is null)
             {
-                watch.Clock.Note(clockMs, askedAt, clockReadBy);
-                if (!isKnown && answer.ReceiptProblem is null)
-                {
-                    watch.NoteLoss(sought, answer);
-                    election.Succession.Found(newest, askedAt);
-                }
+                watch.NoteLoss(sought, answer);
+                election.Succession.Found(newest, askedAt);
             }
         });
     }
@@ -198,7 +199,10 @@ internal sealed class HostPoller(int host, Server server, HostWatch watch, TimeP
     {
         IReadOnlyList<HostReport> hosts = watch.Read();
         bool lacksPrimary = !hosts.Any(one => one is { State: HostState.Primary, Answer.IsReadOnly: false });
-        bool mayKeepLink = hosts.Count > 1 && hosts[host].State == HostState.Standby && round % RoundsPerStandbyNameCheck != 0;
+        bool mayKeepLink =
+            hosts.Count > 1
+            && hosts[host].State is HostState.Standby or HostState.Unfollowed
+            && round % RoundsPerStandbyNameCheck != 0;
         if (lacksPrimary ? !mayKeepLink : round % RoundsPerDetails == 0 && !hosts[host].IsInOrder)
         {
             Reconnect();

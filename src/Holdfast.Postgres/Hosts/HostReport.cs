@@ -11,11 +11,19 @@ internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan
     /// <summary>The name under which it was last seen to stream; null for never.</summary>
     public string? StandbyName { get; init; }
 
+    /// <inheritdoc cref="HostAnswer.ConfiguredName"/>
+    public string? ConfiguredName { get; init; }
+
     public bool IsInOrder => State is HostState.Primary or HostState.Standby;
 
     public bool IsReadOnlyPrimary => this is { State: HostState.Primary, Answer.IsReadOnly: true };
 
     private string OnTimeline => Answer!.Timeline == HostAnswer.NoTimeline ? "" : $", on timeline {Answer.Timeline}";
+
+    /// <summary>True if that name in <c>synchronous_standby_names</c> means this host. The first part of its address counts too.</summary>
+    public bool HasStandbyName(string name) =>
+        name.Equals(StandbyName ?? ConfiguredName, StringComparison.OrdinalIgnoreCase)
+        || name.Equals(Address.Name.Split('.')[0], StringComparison.OrdinalIgnoreCase);
 
     /// <summary>True if the log should tell of the change.</summary>
     public bool DiffersFrom(HostReport earlier) =>
@@ -34,6 +42,8 @@ internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan
             HostState.Replaced => $"is an old primary{OnTimeline}: {Problem}",
             HostState.Rival => $"is one of several primaries{OnTimeline}: stop all but one",
             HostState.Behind => Problem!,
+            HostState.Unfollowed =>
+                $"is a primary{OnTimeline}, but no standby follows it. Point the standbys at it, or make it a standby",
             _ => $"cannot be used: {Problem}",
         };
 }

@@ -27,4 +27,7 @@ internal enum HostState
 
     /// <summary>It is the only primary, but not the last one, and may lack logouts. A restored backup is such a server.</summary>
     Behind,
+
+    /// <summary>With standby reads: it is a primary that no standby follows, as in a drill, or for a moment in a failover.</summary>
+    Unfollowed,
 }

@@ -9,12 +9,12 @@ namespace Holdfast.Postgres.Hosts;
 internal sealed class HostWatch : IAsyncDisposable
 {
     private static readonly TimeSpan s_checkTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_lossShownFor = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
     private readonly Server[] _servers;
     private readonly HostPoller[] _pollers;
     private readonly Election _election;
+    private readonly LostWrites _lostWrites;
     private readonly int _connections;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -23,27 +23,29 @@ internal sealed class HostWatch : IAsyncDisposable
     private readonly Task _watching;
     private CancellationTokenSource _replaced = new();
     private (int Host, LinkPool Links)? _pool;
-    private (TimeSpan At, string Warning)? _loss;
     private long _promotions;
 
     /// <param name="servers">One for each host.</param>
     /// <param name="connections">How many the requests may have.</param>
-    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger, bool needsMajority = false)
+    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger, bool readsStandbys = false)
     {
         _servers = [.. servers];
-        _election = new Election([.. _servers.Select(server => server.Address)], needsMajority);
-        Clock = new DatabaseClock(time.GetUtcNow().ToUnixTimeMilliseconds());
+        _election = new Election([.. _servers.Select(server => server.Address)], needsMajority: readsStandbys);
+        _lostWrites = new LostWrites(logger);
         (_connections, _time, _logger, _started) = (connections, time, logger, time.GetTimestamp());
-        _pollers = [.. _servers.Select((server, host) => new HostPoller(host, server, this, time))];
+        Clocks = new ClockWatch(_servers.Length, () => Now, time, logger);
+        _pollers = [.. _servers.Select((server, host) => new HostPoller(host, server, new Probe(readsStandbys), this, time))];
         _watching = Task.WhenAll(_pollers.Select(poller => Task.Run(poller.RunAsync)));
     }
 
     /// <summary>The steady clock of the reports.</summary>
     public TimeSpan Now => _time.GetElapsedTime(_started);
 
-    public DatabaseClock Clock { get; }
+    public ClockWatch Clocks { get; }
 
-    /// <summary>The time of the primary; that of this machine until one has answered.</summary>
+    public StoreClock Clock => Clocks.Time;
+
+    /// <summary>The time by which entries expire; that of this machine until a primary has answered.</summary>
     public long NowMs => Clock.NowMs(Now);
 
     public CancellationToken Stopping => _stopping.Token;
@@ -74,34 +76,21 @@ internal sealed class HostWatch : IAsyncDisposable
     /// <inheritdoc cref="Election.FindObstacle"/>
     public string? FindObstacle() => Locked(() => _election.FindObstacle(Now));
 
-    /// <summary>For an hour after the primary was found to lack a write: what that means, in sentences. Else null.</summary>
-    public string? Loss => Locked(() => Now - _loss?.At < s_lossShownFor ? _loss?.Warning : null);
+    /// <inheritdoc cref="LostWrites.FindWarning"/>
+    public string? Loss => Locked(() => _lostWrites.FindWarning(Now));
 
     /// <summary>The connections of the requests, if they lead to this host.</summary>
     public LinkPool? PoolOf(int host) => Locked(() => _pool?.Host == host ? _pool.Value.Links : null);
 
     /// <summary>Tells the operator if the primary lacks a write that it was asked for. Call it within <see cref="Update"/>.</summary>
-    public void NoteLoss(Receipt? sought, HostAnswer primary)
-    {
-        // Holdfast 0.3 removes every old receipt.
-        bool mayBeSwept = NowMs - sought?.WrittenAt.ToUnixTimeMilliseconds() > 2 * TimeSpan.MillisecondsPerHour;
-        if (sought is not null && primary.Holds is null && !mayBeSwept)
-        {
-            _loss = (
-                Now,
-                $"PostgreSQL has lost writes up to {sought.WrittenAt.UtcDateTime:u}, by a failover, a crash or a restore. Sessions that were "
-                    + "logged out before then may be back. To end all sessions, run 'holdfast sessions end-all'."
-            );
-            _logger.WritesLost(_loss.Value.Warning);
-        }
-    }
+    public void NoteLoss(Receipt? sought, HostAnswer primary) => _lostWrites.Check(primary, sought, NowMs, Now);
 
     /// <inheritdoc cref="Election.Choose"/>
-    public Primary? Choose()
+    public Primary? Choose(bool isWrite = false)
     {
         lock (_lock)
         {
-            if (_stopping.IsCancellationRequested || _election.Choose(Now) is not { } host)
+            if (_stopping.IsCancellationRequested || _election.Choose(Now, isWrite) is not { } host)
             {
                 return null;
             }

@@ -6,7 +6,8 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres.Hosts;
 
 /// <summary>The questions to a host. Only the first must be answered, because providers refuse some of the others. One call at a time.</summary>
-internal sealed class Probe
+/// <param name="readsStandbys">Whether to ask what only standby reads need, which takes the role <c>pg_monitor</c>.</param>
+internal sealed class Probe(bool readsStandbys = false)
 {
     private const string RoleSql = """
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
@@ -23,7 +24,12 @@ internal sealed class Probe
     private const string CommitsWaitSql =
         "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second')";
 
-    private const string UpstreamSql = "SELECT (SELECT conninfo FROM pg_stat_wal_receiver WHERE status = 'streaming')";
+    private const string StreamSql = $"SELECT conninfo, timeline FROM {StandbyTimelines.StreamSql}";
+
+    /// <summary>A standby without an <c>application_name</c> takes its <c>cluster_name</c>.</summary>
+    private const string NameSql = """
+        SELECT coalesce(substring(current_setting('primary_conninfo') FROM '\mapplication_name *= *''?([^'' &]+)'), current_setting('cluster_name'))
+        """;
 
     /// <summary>Also finds a recent receipt, which limits the search for the newest. pg_restore creates the primary key when all rows are in.</summary>
     private const string ReceiptsSql = """
@@ -72,7 +78,7 @@ internal sealed class Probe
     }
 
     /// <summary>Completes the answer about the role.</summary>
-    /// <param name="nowMs">The time on the host's clock.</param>
+    /// <param name="nowMs">The time of the <see cref="StoreClock"/>, by which receipts are dated.</param>
     /// <param name="lastLogout">The answer says whether the server has it.</param>
     /// <returns>Also the newest receipt that may be a logout, if <see cref="HostAnswer.ReceiptProblem"/> is null.</returns>
     public async Task<(HostAnswer Answer, Receipt? Newest)> AskDetailsAsync(
@@ -82,20 +88,20 @@ internal sealed class Probe
         Receipt? lastLogout
     )
     {
-        if (role.StartedAt != _startedAt)
+        NoteServer(role);
+        role = role with
         {
-            _startedAt = role.StartedAt;
-            _skips.Clear();
+            Cluster = await AskAsync(connection, ClusterSql, row => row.GetFieldValue<long?>(0)).ConfigureAwait(false),
+            ConfiguredName = readsStandbys
+                ? await AskAsync(connection, NameSql, row => row.GetString(0)).ConfigureAwait(false)
+                : null,
+        };
+        if (role.IsStandby)
+        {
+            return (await AskTimelineAsync(connection, role).ConfigureAwait(false), null);
         }
 
         Replication copies = role.Replication;
-        if (role.Timeline is null)
-        {
-            string? upstream = await AskAsync(connection, UpstreamSql, row => row.IsDBNull(0) ? null : row.GetString(0))
-                .ConfigureAwait(false);
-            return (role with { Replication = copies with { Upstream = upstream } }, null);
-        }
-
         Replication? receivers = await AskAsync(connection, WalReceivers.Sql, row =>
                 WalReceivers.Read(row, copies) with
                 {
@@ -106,7 +112,6 @@ internal sealed class Probe
         HostAnswer answer = role with
         {
             Timeline = await AskAsync(connection, TimelineSql, row => row.GetInt64(0)).ConfigureAwait(false),
-            Cluster = await AskAsync(connection, ClusterSql, row => row.GetFieldValue<long?>(0)).ConfigureAwait(false),
             Replication = (receivers ?? copies) with
             {
                 CommitsWait = await AskAsync(connection, CommitsWaitSql, row => row.GetBoolean(0)).ConfigureAwait(false),
@@ -124,7 +129,8 @@ internal sealed class Probe
             (bool hasTables, bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts)
                 .ConfigureAwait(false);
             Receipt? newest = await FindNewestAsync(connection, recent, nowMs).ConfigureAwait(false);
-            return (answer with { HasTables = hasTables, Holds = holds ? lastLogout : null }, newest);
+            Markers markers = await RunAsync(connection, Markers.Ask(), Markers.Read).ConfigureAwait(false);
+            return (answer with { HasTables = hasTables, Holds = holds ? lastLogout : null, Markers = markers }, newest);
         }
         catch (PostgresException refusal) when (!EndsConnection(refusal))
         {
@@ -133,6 +139,26 @@ internal sealed class Probe
 
         static (bool, bool, Receipt?) ReadReceipts(NpgsqlDataReader row) =>
             (row.GetBoolean(0), row.GetBoolean(1), ReadReceipt(row, 2));
+    }
+
+    /// <summary>Asks a standby which timeline it is on. That can change at any moment, and decides which primary is in use.</summary>
+    public async Task<HostAnswer> AskTimelineAsync(NpgsqlConnection connection, HostAnswer standby)
+    {
+        NoteServer(standby);
+        (string? upstream, long? streamed) = await AskAsync(connection, StreamSql, row =>
+                (row.IsDBNull(0) ? null : row.GetString(0), row.GetFieldValue<long?>(1))
+            )
+            .ConfigureAwait(false);
+        return standby with
+        {
+            Replication = standby.Replication with { Upstream = upstream },
+            StreamedTimeline = streamed,
+            NewestTimeline =
+                readsStandbys && streamed is null
+                    ? await AskAsync(connection, StandbyTimelines.NewestSql, row => row.GetFieldValue<long?>(0))
+                        .ConfigureAwait(false)
+                    : null,
+        };
     }
 
     private static Receipt? ReadReceipt(NpgsqlDataReader row, int column) =>
@@ -145,7 +171,16 @@ internal sealed class Probe
         error.SqlState[..2] is "40" or "53" or "57" || error.SqlState == PostgresErrorCodes.LockNotAvailable;
 
     /// <summary>The election needs these answers, unless the server never gives them.</summary>
-    private static bool DecidesRole(string sql) => sql is TimelineSql or ClusterSql;
+    private static bool DecidesRole(string sql) => sql is TimelineSql or ClusterSql or StreamSql or StandbyTimelines.NewestSql;
+
+    private void NoteServer(HostAnswer server)
+    {
+        if (server.StartedAt != _startedAt)
+        {
+            _startedAt = server.StartedAt;
+            _skips.Clear();
+        }
+    }
 
     /// <param name="recent">Any receipt on the server that may be a logout. The newer it is, the less is read.</param>
     private async Task<Receipt?> FindNewestAsync(NpgsqlConnection connection, Receipt? recent, long nowMs)

@@ -63,10 +63,13 @@ internal sealed partial record Replication
 
     /// <summary>True if <see cref="StandbyNames"/> has this name, or a star.</summary>
     public bool Lists(string name) =>
+        ListNames().Any(listed => listed == "*" || listed.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The names in <see cref="StandbyNames"/>, whether or not those standbys are connected.</summary>
+    public IEnumerable<string> ListNames() =>
         ListedName()
             .Matches(StandbyNames, RequiredNumber().Match(StandbyNames).Length)
-            .Select(listed => listed.Groups["name"].Value.Replace("\"\"", "\"", StringComparison.Ordinal))
-            .Any(listed => listed == "*" || listed.Equals(name, StringComparison.OrdinalIgnoreCase));
+            .Select(listed => listed.Groups["name"].Value.Replace("\"\"", "\"", StringComparison.Ordinal));
 
     [GeneratedRegex("""(?<name>[^\s,()"]+)|(?:"(?<name>(?:[^"]|"")*)")""")]
     private static partial Regex ListedName();

@@ -11,6 +11,8 @@ namespace Holdfast.Postgres.Hosts;
 /// </remarks>
 internal sealed class Succession
 {
+    /// <summary>For each cluster, the primary with the newest timeline that a standby was seen to stream.</summary>
+    private readonly Dictionary<long, HostAnswer> _upstreams = [];
     private TimeSpan _acknowledgedAt = TimeSpan.MinValue;
 
     /// <summary>The last answer of the server in use; null before any primary has answered.</summary>
@@ -26,6 +28,19 @@ internal sealed class Succession
     public TimeSpan? ReadOnlySince { get; private set; }
 
     public bool IsCurrent(HostAnswer answer) => answer.StartedAt == Current?.StartedAt;
+
+    /// <summary>Returns the newest timeline that is known to have replaced this primary's, or null.</summary>
+    public long? FindNewerTimeline(HostAnswer primary) =>
+        _upstreams.Values.Append(Current).Where(other => other?.Replaces(primary) is true).Max(other => other!.Timeline);
+
+    /// <summary>A standby that streams a timeline proves a promotion, even if this instance cannot reach the promoted server.</summary>
+    public void NoteStream(HostAnswer standby)
+    {
+        if (standby.StreamedTimeline > (_upstreams.GetValueOrDefault(standby.Cluster ?? 0)?.Timeline ?? 0))
+        {
+            _upstreams[standby.Cluster ?? 0] = standby with { Timeline = standby.StreamedTimeline };
+        }
+    }
 
     /// <summary>Returns why a primary that no promotion has replaced cannot be used, or null.</summary>
     public string? FindObjection(HostAnswer answer)

@@ -42,7 +42,7 @@ internal sealed class PrimaryLink(HostWatch hosts, StoreMetrics metrics, TimePro
         TimeSpan serverTimeout = attempt - (attempt / 4 < s_serverLead ? attempt / 4 : s_serverLead);
         while (hosts.Now < deadline && !hosts.Stopping.IsCancellationRequested && isWanted())
         {
-            if (hosts.Choose() is not { } primary || (Writes && primary.Answer.IsReadOnly))
+            if (hosts.Choose(Writes) is not { } primary || (Writes && primary.Answer.IsReadOnly))
             {
                 await Task.Delay(s_pollInterval, time).ConfigureAwait(false);
                 continue;

@@ -41,6 +41,10 @@ internal sealed class Writer(
         WHERE pg_postmaster_start_time() = $18
         """;
 
+    /// <summary>While the primary's clock is wrong, a receipt gets the store's time, or it would be swept too early or count as the newest.</summary>
+    private const string RedateSql =
+        "UPDATE holdfast_receipts SET written_at = to_timestamp($2::float8 / 1000) WHERE writer = $1 AND pg_postmaster_start_time() = $3";
+
     /// <summary>Well before the sweeper would remove the row.</summary>
     private static readonly TimeSpan s_spareRenewal = TimeSpan.FromMinutes(30);
 
@@ -213,12 +217,17 @@ internal sealed class Writer(
             isUnconfirmed |= notice.Notice.Routine == "SyncRepWaitForLSN"; // the text depends on the server's language
 
         (short[], Receipt) answer;
+        long? rightTimeMs = hosts.Clock.PrimaryAheadMs == 0 ? null : hosts.NowMs;
+        NpgsqlBatchCommand[] redating = rightTimeMs is { } ms
+            ? [Statement(RedateSql, Value(batch.Writer), Value(ms), Value(primary.Answer.StartedAt.UtcDateTime))]
+            : [];
         connection.Notice += NoteCancelledWait;
         try
         {
             await using NpgsqlBatch transaction = connection.Transaction([
                 .. vacuum.ListHints(),
                 Statement(Sql, ArgumentsOf(batch, commits, primary)),
+                .. redating,
             ]);
             if (primary.IsDirect)
             {
@@ -226,9 +235,13 @@ internal sealed class Writer(
             }
 
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
-            answer = await row.ReadAsync().ConfigureAwait(false)
-                ? (row.GetFieldValue<short[]>(0), new Receipt(batch.Writer, batch.Number, row.GetDateTime(1)))
-                : throw new IOException(Primary.OtherServer);
+            if (!await row.ReadAsync().ConfigureAwait(false))
+            {
+                throw new IOException(Primary.OtherServer);
+            }
+
+            DateTimeOffset writtenAt = rightTimeMs is { } at ? DateTimeOffset.FromUnixTimeMilliseconds(at) : row.GetDateTime(1);
+            answer = (row.GetFieldValue<short[]>(0), new Receipt(batch.Writer, batch.Number, writtenAt));
             await row.NextResultAsync().ConfigureAwait(false); // the answer to COMMIT
         }
         catch (PostgresException error)
@@ -259,7 +272,7 @@ internal sealed class Writer(
         List<RowChange> changes = [.. commits.SelectMany(commit => commit.Changes)];
         List<RowChange> locked = changes.FindAll(change => change.NeedsLock);
         bool locksDatabases = locked.Count > KeyLocksMax || commits.Exists(commit => commit.Flushes);
-        long clockAtZeroMs = hosts.NowMs - (long)hosts.Now.TotalMilliseconds;
+        long clockAtZeroMs = hosts.Clock.PrimaryNowMs(TimeSpan.Zero);
 
         // The function skips a commit whose deadline stays 0.
         (int[] lastChanges, long[] deadlinesMs) = (new int[batch.Commits], new long[batch.Commits]);

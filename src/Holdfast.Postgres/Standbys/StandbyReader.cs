@@ -5,16 +5,9 @@ using Holdfast.Sessions;
 namespace Holdfast.Postgres.Standbys;
 
 /// <summary>Answers the reads that wait for the primary, if the <see cref="StandbyRule"/> allows it. It never fails one.</summary>
-internal sealed class StandbyReader(
-    HostWatch hosts,
-    StandbyWatch watch,
-    ReadStatement statement,
-    StoreMetrics metrics,
-    TimeProvider time
-) : ISender<Read>
+internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMetrics metrics, TimeProvider time) : ISender<Read>
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_replayPause = TimeSpan.FromMilliseconds(2);
 
     /// <summary>For the last host's answer, and for a replay. The WAL may end inside a record, and then only a new primary helps.</summary>
     private static readonly TimeSpan s_stepTimeout = TimeSpan.FromMilliseconds(200);
@@ -32,8 +25,7 @@ internal sealed class StandbyReader(
             (int primaryHost, HostAnswer? primary) = hosts.LastPrimary;
             WalPosition?[] positions = await AskAllAsync(primary!).ConfigureAwait(false);
             if (
-                StandbyRule.Choose(positions, primary!) is { } host
-                && await HasReplayedAsync(watch.Links[host], positions[host]!).ConfigureAwait(false)
+                watch.Choose(positions, primary!) is { } host
                 && await TryAnswerAsync(waiting, positions, host, primaryHost).ConfigureAwait(false)
             )
             {
@@ -48,13 +40,16 @@ internal sealed class StandbyReader(
     private async Task<WalPosition?[]> AskAllAsync(HostAnswer primary)
     {
         using CancellationTokenSource enough = new();
-        Task<WalPosition?>[] questions = [.. watch.Links.Select(link => link.AskPositionAsync(enough.Token))];
+        Task<WalPosition?>[] questions =
+        [
+            .. watch.Links.Select(async link => (await link.AskPositionAsync(enough.Token).ConfigureAwait(false)).Position),
+        ];
         while (Array.FindAll(questions, question => !question.IsCompleted) is [_, _, ..] open)
         {
             await Task.WhenAny(open).ConfigureAwait(false);
         }
 
-        if (StandbyRule.Choose(Answers(), primary) is null)
+        if (watch.Choose(Answers(), primary) is null)
         {
             await WaitBrieflyAsync(questions).ConfigureAwait(false);
         }
@@ -63,18 +58,6 @@ internal sealed class StandbyReader(
         return Answers();
 
         WalPosition?[] Answers() => Array.ConvertAll(questions, ResultOf);
-    }
-
-    private async Task<bool> HasReplayedAsync(StandbyLink link, WalPosition first)
-    {
-        (WalPosition? last, TimeSpan deadline) = (first, hosts.Now + s_stepTimeout);
-        while (last?.Replayed < first.End && hosts.Now < deadline)
-        {
-            await Task.Delay(s_replayPause, time).ConfigureAwait(false);
-            last = await link.AskPositionAsync(hosts.Stopping).ConfigureAwait(false);
-        }
-
-        return last?.StartedAt == first.StartedAt && last.Replayed >= first.End;
     }
 
     private async Task<bool> TryAnswerAsync(List<Read> batch, WalPosition?[] positions, int chosen, int primaryHost)
@@ -120,18 +103,10 @@ internal sealed class StandbyReader(
     }
 
     /// <summary>Reads into copies of the requests, because the primary may answer them at the same time.</summary>
-    private async Task<Snapshot[]?> TryReadAsync(List<Read> batch, StandbyLink link, WalPosition? server, bool withValues)
+    private static async Task<Snapshot[]?> TryReadAsync(List<Read> batch, StandbyLink link, WalPosition? server, bool withValues)
     {
         List<Read> copies = batch.ConvertAll(read => read.Copy(withValues));
-        if (
-            server is null
-            || !await link.TryRunAsync(
-                    (connection, rented) =>
-                        statement.RunAsync(connection, new(server.StartedAt, s_stepTimeout, rented.IsDirect), copies),
-                    hosts.Stopping
-                )
-                .ConfigureAwait(false)
-        )
+        if (server is null || await link.ReadAsync(copies, server, s_stepTimeout).ConfigureAwait(false) is not null)
         {
             return null;
         }

@@ -9,7 +9,7 @@ namespace Holdfast.Postgres.Standbys;
 internal sealed class StandbyReads
 {
     /// <summary>Rails waits for a second. A proxy may have used a third of that to leave an instance on the lost machine.</summary>
-    private static readonly TimeSpan s_hedgeAfter = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan HedgeAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly HostWatch _hosts;
     private readonly TimeProvider _time;
@@ -22,18 +22,26 @@ internal sealed class StandbyReads
         HostWatch hosts,
         IEnumerable<Server> servers,
         ReadStatement statement,
+        Func<Read> createProbeRead,
         StoreMetrics metrics,
         TimeSpan timeout,
         TimeProvider time
     )
     {
         (_hosts, _time) = (hosts, time);
-        _watch = new(hosts, [.. servers.Select(server => new StandbyLink(server, timeout / 2, time, hosts.Stopping))], time);
-        _reader = new(hosts, _watch, statement, metrics, time);
+        StandbyLink[] links =
+        [
+            .. servers.Select(server => new StandbyLink(server, statement, timeout / 2, time, hosts.Stopping)),
+        ];
+        _watch = new(hosts, links, createProbeRead, time);
+        _reader = new(hosts, _watch, metrics, time);
         _queue = new(Enumerable.Repeat(_reader, StandbyLink.Connections), completesInline: false, time);
         _watching = _watch.RunAsync();
         metrics.WatchStandbyReads(() => FindProblem() is null);
     }
+
+    /// <inheritdoc cref="StandbyWatch.MayAnswer"/>
+    public bool MayAnswer => _watch.MayAnswer;
 
     /// <inheritdoc cref="StandbyWatch.FindProblem"/>
     public string? FindProblem() => _watch.FindProblem();
@@ -47,7 +55,7 @@ internal sealed class StandbyReads
         if (_hosts.HasPrimary)
         {
             await ((Task)read.Task)
-                .WaitAsync(s_hedgeAfter, _time, cancellationToken)
+                .WaitAsync(HedgeAfter, _time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

@@ -27,6 +27,9 @@ internal sealed class RealPostgres : IAsyncDisposable
 
     public string Data => _folder.Combine("data");
 
+    /// <summary>Further variables for the next start of the server, each as NAME=VALUE.</summary>
+    public string[] Variables { get; set; } = [];
+
     /// <summary>Has the user "holdfast", who is no superuser, and its database "sessions".</summary>
     public static Task<RealPostgres> StartPrimaryAsync() => StartPrimaryAsync(Programs);
 
@@ -238,15 +241,26 @@ internal sealed class RealPostgres : IAsyncDisposable
         return connection;
     }
 
-    private async Task<bool> TryStartAsync()
+    /// <param name="giveUpAfter">Ends a server that is not ready by then, such as a standby that lacks WAL.</param>
+    public async Task<bool> TryStartAsync(TimeSpan? giveUpAfter = null)
     {
         _server?.Dispose();
-        _server = Start("postgres", "-D", Data, "-p", $"{Port}");
+        string[] command = [.. Variables, Path.Combine(_programs, "postgres"), "-D", Data, "-p", $"{Port}"];
+        _server = ServerUser.Start(_folder.Path, "env", command);
+        long began = TimeProvider.System.GetTimestamp();
         await Eventually.TrueAsync(
-            () => _server.HasExited || _server.Printed.Contains("ready to accept", StringComparison.Ordinal),
+            () => _server.HasExited || IsReady() || TimeProvider.System.GetElapsedTime(began) > giveUpAfter,
             "PostgreSQL"
         );
+        if (!_server.HasExited && !IsReady())
+        {
+            ProcessTree.Quit(_server.Id);
+            await _server.ExitCodeAsync(CancellationToken.None);
+        }
+
         return !_server.HasExited;
+
+        bool IsReady() => _server.Printed.Contains("ready to accept", StringComparison.Ordinal);
     }
 
     public string ConnectionFor(string standby) => $"host=127.0.0.1 port={Port} user=admin application_name={standby}";

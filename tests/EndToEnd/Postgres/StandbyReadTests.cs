@@ -21,6 +21,7 @@ public sealed class StandbyReadTests : IAsyncLifetime
     {
         _servers.Add(await RealPostgres.StartPrimaryAsync());
         await _servers[0].AskAsync("GRANT pg_monitor TO holdfast");
+        await _servers[0].SetAsync("primary_conninfo", "application_name=db0");
         await _servers[0].SetAsync("synchronous_standby_names", "ANY 1 (db0, db1, db2)");
         _servers.Add(await _servers[0].AddStandbyAsync("db1"));
         _servers.Add(await _servers[0].AddStandbyAsync("db2"));

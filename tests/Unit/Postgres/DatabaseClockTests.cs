@@ -15,7 +15,7 @@ public sealed class DatabaseClockTests
         clock.Note(5_000_001, askedAt: Ms(0), now: Ms(2));
         clock.Note(5_001_100, askedAt: Ms(1_000), now: Ms(3_000));
 
-        Assert.InRange(clock.NowMs(Ms(4_000)), 5_003_999, 5_004_001);
+        Assert.InRange(clock.Read("db").OffsetMs + 4_000, 5_003_999, 5_004_001);
     }
 
     private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);

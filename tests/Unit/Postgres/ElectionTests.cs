@@ -143,7 +143,9 @@ public sealed class ElectionTests
     public void With_standby_reads_a_primary_is_not_used_while_both_other_hosts_are_silent(bool needsMajority)
     {
         Election election = new([new("db1", 5432), new("db2", 5432), new("db3", 5432)], needsMajority);
+        HostAnswer standby = new(null, DateTimeOffset.UnixEpoch.AddDays(1), new());
         election.Answered(First, new(1, DateTimeOffset.UnixEpoch, new()), _now, _now);
+        election.Answered(Second, standby, _now, _now);
         _now += Election.Lease;
         election.Failed(Second, HostState.Silent, null, _now);
         election.Failed(2, HostState.Silent, null, _now);
@@ -151,7 +153,7 @@ public sealed class ElectionTests
         Assert.Equal(needsMajority ? null : First, election.Choose(_now));
         Assert.Equal((!needsMajority, !needsMajority), (election.HasPrimary, election.FindObstacle(_now) is null));
 
-        election.Answered(Second, new(null, DateTimeOffset.UnixEpoch.AddDays(1), new()), _now, _now);
+        election.Answered(Second, standby, _now, _now);
         Assert.Equal(First, election.Choose(_now));
     }
 

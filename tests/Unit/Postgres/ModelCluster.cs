@@ -19,14 +19,25 @@ internal sealed class ModelCluster(Random random)
 
     public HostAnswer PrimaryAnswer => new(_hosts[_primary].Timeline, default, new()) { Cluster = 0 };
 
-    public WalPosition PositionOf(int number) =>
-        new(_hosts[number].Timeline, _hosts[number].Received, _hosts[number].Replayed)
-        {
-            IsPrimary = _hosts[number].IsPrimary,
-            StartedAt = DateTimeOffset.FromUnixTimeSeconds(_hosts[number].Starts),
-        };
+    public WalPosition PositionOf(int number)
+    {
+        var host = _hosts[number];
+        return host.History.Complete(
+            new(host.Timeline, host.Received, host.Replayed)
+            {
+                IsPrimary = host.IsPrimary,
+                HasStandby = host.IsPrimary, // an old primary may not have noticed that its standbys have left
+                Stream = host.UpstreamEnd is { } end ? (host.Timeline, end) : null,
+                StartedAt = DateTimeOffset.FromUnixTimeSeconds((host.Starts * 3) + number),
+            }
+        );
+    }
 
-    public bool Shows(int host, int write) => write == 0 || _hosts[host].Wal.Take(_hosts[host].Replayed).Contains(write);
+    /// <summary>A primary shows all that it has.</summary>
+    public bool HasReplayed(int host, WalPosition earlier) =>
+        PositionOf(host) is var now && now.StartedAt == earlier.StartedAt && (now.IsPrimary || now.Replayed >= earlier.End);
+
+    public bool Shows(int host, int write) => write == 0 || _hosts[host].Visible.Contains(write);
 
     public void Step()
     {
@@ -36,7 +47,6 @@ internal sealed class ModelCluster(Random random)
         {
             case (< 30, true): // an old primary writes too
                 host.Wal.AddRange([0, ++_writes]);
-                host.Received = host.Replayed = host.Wal.Count;
                 break;
             case (< 40, false) when host.Received is not null:
                 Stream(host, primary);
@@ -60,14 +70,15 @@ internal sealed class ModelCluster(Random random)
                     number
                 );
                 _starts.Add(host.Wal.Count);
-                host.Received = host.Replayed = host.Wal.Count;
+                (host.Replayed, host.UpstreamEnd) = (host.Wal.Count, null);
                 break;
         }
     }
 
     private void Restart(Host host) =>
-        (host.IsPrimary, host.Received, host.Replayed, host.Starts) = (
+        (host.IsPrimary, host.UpstreamEnd, host.Received, host.Replayed, host.Starts) = (
             false,
+            null,
             null,
             Math.Max(Math.Min(host.Replayed, host.Wal.Count) - (2 * random.Next(4)), 0),
             host.Starts + 1
@@ -82,6 +93,7 @@ internal sealed class ModelCluster(Random random)
                 host.Wal.Count,
                 Math.Max(host.Timeline, _starts.FindLastIndex(start => start < host.Wal.Count) + 1)
             );
+            host.UpstreamEnd = host.Wal.Count / 2 * 2;
             Acknowledged = random.Next(2) == 0 ? host.Wal.Append(Acknowledged).Max() : Acknowledged;
         }
     }
@@ -94,5 +106,8 @@ internal sealed class ModelCluster(Random random)
         public int Replayed { get; set; }
         public bool IsPrimary { get; set; }
         public int Starts { get; set; }
+        public int? UpstreamEnd { get; set; }
+        public StreamHistory History { get; } = new();
+        public IEnumerable<int> Visible => IsPrimary ? Wal : Wal.Take(Replayed);
     }
 }

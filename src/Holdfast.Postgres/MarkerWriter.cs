@@ -1,0 +1,53 @@
+using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
+using Holdfast.Postgres.Tables;
+using Npgsql;
+
+namespace Holdfast.Postgres;
+
+/// <summary>Writes the <see cref="Markers"/> when they are needed. Whatever makes that fail also fails clients' writes, and is reported there.</summary>
+internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider time)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Runs until the store closes. The tables must exist.</summary>
+    public async Task RunAsync()
+    {
+        while (!hosts.Stopping.IsCancellationRequested)
+        {
+            // A row that is inserted during a restore would make the restore's COPY fail.
+            if (hosts.PrimaryAnswer is { IsReadOnly: false, HasTables: true, Markers: { } markers })
+            {
+                if (markers.AnchorXid is null)
+                {
+                    await WriteAsync(Markers.WriteAnchor).ConfigureAwait(false);
+                }
+
+                if (hosts.Clocks.Warning is not null)
+                {
+                    await WriteAsync(() => Markers.WriteNote(hosts.Clock.PrimaryAheadMs, hosts.NowMs)).ConfigureAwait(false);
+                }
+            }
+
+            await Task.Delay(s_interval, time, hosts.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>A marker that is lost is written again, so it waits for no standby.</summary>
+    private async Task WriteAsync(Func<NpgsqlBatchCommand> statement) =>
+        await chores
+            .RunAsync(
+                async (connection, primary) =>
+                {
+                    await using NpgsqlBatch transaction = connection.Transaction(
+                        primary.Guard(),
+                        Commands.Statement("SET LOCAL synchronous_commit = off"),
+                        statement()
+                    );
+                    await transaction.ExecuteNonQueryAsync().ConfigureAwait(false);
+                },
+                CancellationToken.None
+            )
+            .ConfigureAwait(false);
+}
