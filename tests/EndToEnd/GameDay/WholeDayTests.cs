@@ -25,6 +25,7 @@ public sealed class WholeDayTests
         "proxy-cassandra-stops",
         "proxy-cassandra-lost-storage",
         "machine-returns-alone",
+        "machine-dies-unevenly",
     ];
 
     [Fact]

@@ -32,6 +32,15 @@ internal static class MachineEvents
                 {
                     MustKeepUsers = true,
                 },
+                Event.Of(
+                    "machine-dies-unevenly",
+                    "the primary dies while one standby is behind the other",
+                    () => new ShippedSite(),
+                    DieUnevenlyAsync
+                ) with
+                {
+                    MustKeepUsers = true,
+                },
                 .. Of("sentinel", "Redis with Sentinel: ", () => new SentinelSite())
                     .Select(one => one with { MayLoseWrites = true }),
                 Event.Of(
@@ -80,6 +89,18 @@ internal static class MachineEvents
         await rack.DoAsync("kill", machine);
         await RunClock.WaitAsync(LossSeconds);
         await rack.DoAsync("boot", machine);
+    }
+
+    /// <summary>If only one standby is synchronous, it is that one which misses the last two seconds.</summary>
+    private static async Task DieUnevenlyAsync(ShippedSite site)
+    {
+        var ranked = await site.RankAsync();
+        await site.Rack.DoAsync("part", ranked[^1], ranked[^2]);
+        await RunClock.WaitAsync(2);
+        await site.Rack.DoAsync("kill", ranked[^1]);
+        await site.Rack.DoAsync("heal");
+        await DieAsync(site.Rack, ranked[^1]);
+        await site.UntilHealthyAsync();
     }
 
     private static Task CutOffAsync(Rack rack, string machine) => PartAsync(rack, machine, [.. Rack.Stores, Rack.Web]);

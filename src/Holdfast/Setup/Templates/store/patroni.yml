@@ -37,6 +37,9 @@ bootstrap:
     # Standby reads rely on both: no commit is ever acknowledged without a standby.
     synchronous_mode: true
     synchronous_mode_strict: true
+    # Both standbys confirm commits, so Patroni promotes the one with the longer WAL. Otherwise it may have to rewind the other
+    # one first, and no instance can read until then.
+    synchronous_node_count: 2
     check_timeline: true
     postgresql:
       use_pg_rewind: true
@@ -44,7 +47,7 @@ bootstrap:
         wal_keep_size: 1GB
         # A machine that stays away must not fill the primary's disk.
         max_slot_wal_keep_size: 8GB
-        # Writes wait so long for a silent standby. Patroni then makes the other one synchronous.
+        # Writes wait so long for a silent standby. Patroni then goes on with the other one.
         wal_sender_timeout: 5s
         wal_receiver_timeout: 5s
         wal_retrieve_retry_interval: 200ms
