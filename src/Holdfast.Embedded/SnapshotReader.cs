@@ -139,7 +139,11 @@ internal sealed class SnapshotReader(
             else
             {
                 reader.NoteRead(key, keys[index], pinned.Bytes, state);
-                result.Entries[index] = new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version);
+                result.Entries[index] = new Entry(state.Kind, BytesValue.Omitted, state.EndsAtMs, state.Version)
+                {
+                    TtlSeconds = state.Header.TtlSeconds,
+                    Slack = state.Slack,
+                };
             }
         }
     }

@@ -43,7 +43,7 @@ internal sealed class StoredSessionValue : SessionValue
 
         return new EntryResult(
             StoreStatus.Ok,
-            new Entry(state.Kind, stored, endsAtMs, state.Version) { TtlSeconds = state.Header.TtlSeconds }
+            new Entry(state.Kind, stored, endsAtMs, state.Version) { TtlSeconds = state.Header.TtlSeconds, Slack = state.Slack }
         );
     }
 

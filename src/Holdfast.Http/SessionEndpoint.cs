@@ -249,7 +249,7 @@ internal sealed class SessionEndpoint(
         var response = context.Response;
         response.Headers.ContentType = HeaderValues.OctetStream;
         response.Headers.CacheControl = HeaderValues.NoStore;
-        response.Headers[HeaderValues.Ttl] = TtlHeader.Format(value.TtlSecondsLeft);
+        response.Headers[HeaderValues.Ttl] = TtlHeader.Format(sessions.TtlToReport(entry));
         response.ContentLength = value.Length;
         if (hasBody)
         {

@@ -27,6 +27,9 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>It is stored behind the header, as a <see cref="TtlStamp"/>. 0 if it is unknown.</summary>
     public int TtlSeconds { get; init; }
 
+    /// <summary>It is a part of the <see cref="TtlStamp"/>.</summary>
+    public SlackState Slack { get; init; }
+
     public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
 
     /// <summary>The size of this header, with the sealed id.</summary>
@@ -45,7 +48,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
         );
 
     /// <summary>False when these bytes are not an entry of a known version.</summary>
-    /// <remarks>It leaves out the TTL, which <see cref="TtlSecondsIn"/> reads.</remarks>
+    /// <remarks>It leaves out the <see cref="TtlStamp"/>, which <see cref="WithStampOf"/> reads.</remarks>
     public static bool TryRead(ReadOnlySpan<byte> entry, out EntryHeader header)
     {
         header = default;
@@ -73,6 +76,16 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <param name="entry">The entry of this header, or its start.</param>
     public int TtlSecondsIn(ReadOnlySpan<byte> entry) =>
         entry.Length < Bytes + Cipher.NonceBytes ? 0 : TtlStamp.Read(entry.Slice(Bytes, Cipher.NonceBytes));
+
+    /// <inheritdoc cref="TtlSecondsIn"/>
+    public EntryHeader WithStampOf(ReadOnlySpan<byte> entry) =>
+        entry.Length < Bytes + Cipher.NonceBytes
+            ? this
+            : this with
+            {
+                TtlSeconds = TtlSecondsIn(entry),
+                Slack = TtlStamp.ReadSlack(entry.Slice(Bytes, Cipher.NonceBytes)),
+            };
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
 

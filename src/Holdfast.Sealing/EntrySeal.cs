@@ -121,9 +121,11 @@ internal readonly ref struct EntrySeal
             return null;
         }
 
+        old = old.WithStampOf(entry);
         EntryHeader header = new(old.ExpiresAtMs, old.Kind, IdSeal.SealedBytes(_id.Length))
         {
-            TtlSeconds = old.TtlSecondsIn(entry),
+            TtlSeconds = old.TtlSeconds,
+            Slack = old.Slack,
         };
         byte[] named = new byte[EntryBytes(length, header)];
         Span<byte> text = named.AsSpan(header.Bytes + NonceBytes, length);
@@ -168,7 +170,7 @@ internal readonly ref struct EntrySeal
 
         Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
         Nonces.Draw(nonce);
-        TtlStamp.Write(header.TtlSeconds, nonce);
+        TtlStamp.Write(header.TtlSeconds, nonce, header.Slack);
         return nonce;
     }
 }

@@ -1,15 +1,18 @@
+using Holdfast.Sessions;
+
 namespace Holdfast.Sealing;
 
 /// <summary>The TTL of an entry, in the last three bytes of its nonce: 11 bits of a marker, 2 for a unit, and 11 for a count.</summary>
 /// <remarks>
 /// Earlier releases accept any nonce, so the format stays. A field in the header would have kept operators from going back to
 /// 0.4. The nonce keeps 72 random bits. Each id has its own key, so a collision matters only among versions of one session: for a
-/// million of those, its chance is 2^-33. The nonces of 0.4 and earlier are all random, so one in 2,048 of those entries shows a
+/// million of those, its chance is 2^-33. The nonces of 0.4 and earlier are all random, so three in 2,048 of those entries show a
 /// wrong TTL.
+/// <para>Each <see cref="SlackState"/> has its own marker. 0.5 and 0.6 know only the first, and take the others for an unknown TTL.</para>
 /// </remarks>
 internal static class TtlStamp
 {
-    private const int Marker = 0x5A7;
+    private const int FirstMarker = 0x5A7;
     private const int CountBits = 11;
     private const int UnitBits = 2;
     private const int MaxCount = (1 << CountBits) - 1;
@@ -17,33 +20,42 @@ internal static class TtlStamp
     private static ReadOnlySpan<int> UnitSeconds => [1, 60, 3_600, 86_400];
 
     /// <summary>What <see cref="Read"/> returns for a TTL. That is within 2 %, or 0 for more than five years.</summary>
-    public static int Round(int seconds) => Decode(Encode(seconds));
+    public static int Round(int seconds) => Decode(Encode(seconds, SlackState.None));
 
-    public static void Write(int seconds, Span<byte> nonce)
+    public static void Write(int seconds, Span<byte> nonce, SlackState slack = SlackState.None)
     {
-        int stamp = Encode(seconds);
+        int stamp = Encode(seconds, slack);
         (nonce[^3], nonce[^2], nonce[^1]) = ((byte)(stamp >> 16), (byte)(stamp >> 8), (byte)stamp);
     }
 
     /// <summary>Returns 0 for a nonce without a stamp.</summary>
-    public static int Read(ReadOnlySpan<byte> nonce) => Decode((nonce[^3] << 16) | (nonce[^2] << 8) | nonce[^1]);
+    public static int Read(ReadOnlySpan<byte> nonce) => Decode(StampIn(nonce));
 
-    private static int Encode(int seconds)
+    public static SlackState ReadSlack(ReadOnlySpan<byte> nonce) => SlackOf(StampIn(nonce)) ?? SlackState.None;
+
+    private static int StampIn(ReadOnlySpan<byte> nonce) => (nonce[^3] << 16) | (nonce[^2] << 8) | nonce[^1];
+
+    /// <summary>Returns null if the bytes are no stamp.</summary>
+    private static SlackState? SlackOf(int stamp) =>
+        (stamp >> (CountBits + UnitBits)) - FirstMarker is >= 0 and <= (int)SlackState.Barred and var state
+            ? (SlackState)state
+            : null;
+
+    private static int Encode(int seconds, SlackState slack)
     {
+        int marker = (FirstMarker + (int)slack) << (UnitBits + CountBits);
         for (int unit = 0; unit < UnitSeconds.Length; unit++)
         {
             long count = (seconds + (UnitSeconds[unit] / 2L)) / UnitSeconds[unit];
             if (count <= MaxCount)
             {
-                return (((Marker << UnitBits) | unit) << CountBits) | (int)count;
+                return marker | (unit << CountBits) | (int)count;
             }
         }
 
-        return 0;
+        return marker;
     }
 
     private static int Decode(int stamp) =>
-        stamp >> (CountBits + UnitBits) == Marker
-            ? (stamp & MaxCount) * UnitSeconds[(stamp >> CountBits) % UnitSeconds.Length]
-            : 0;
+        SlackOf(stamp) is not null ? (stamp & MaxCount) * UnitSeconds[(stamp >> CountBits) % UnitSeconds.Length] : 0;
 }

@@ -88,8 +88,14 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for the delete of a key that is renamed, and for the put of its new name.</summary>
     internal bool IsOfRename { get; init; }
 
-    /// <summary>True for a renewal to a time that the client has named. It must not end later, even after a crash.</summary>
+    /// <summary>True for a renewal to a time that the client has named, or of a key that gets no slack. It must not end later, even after a crash.</summary>
     internal bool IsAbsolute { get; init; }
+
+    /// <summary>The <see cref="Entry.Slack"/> after a put or a renewal.</summary>
+    internal SlackState Slack { get; init; }
+
+    /// <summary>With <see cref="SlackState.Granted"/>, the TTL that gets slack.</summary>
+    internal int GrantedTtlSeconds { get; init; }
 
     /// <summary>
     /// For a store without <see cref="Need.MultiKeyCommits"/>: the fences that the change must pass; null for none. A key without
@@ -112,6 +118,7 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>The <see cref="Entry.TtlSeconds"/> after the change. A change that keeps the expiry keeps the TTL too.</summary>
     internal int TtlSecondsAt(long nowMs) =>
         EndsAtMs == 0 ? 0
+        : Slack == SlackState.Granted ? GrantedTtlSeconds
         : EndsAtMs == Basis.EndsAtMs ? Basis.TtlSeconds
         : (int)Math.Clamp((EndsAtMs - nowMs + 500) / 1000, 1, int.MaxValue);
 

@@ -38,8 +38,11 @@ public enum EntryKind : byte
 /// <param name="Version">Changes with each write of the value, and as a rule not with a renewal.</param>
 public readonly record struct Entry(EntryKind Kind, SessionValue Value, long EndsAtMs, long Version)
 {
-    /// <summary>The TTL from which its expiry was computed, rounded; 0 if the store does not know. It only informs operators.</summary>
+    /// <summary>The TTL from which its expiry was computed, rounded; 0 if the store does not know. With <see cref="SlackState.Granted"/>, it lacks the slack.</summary>
     internal int TtlSeconds { get; init; }
+
+    /// <summary>Whether <see cref="EndsAtMs"/> may include slack.</summary>
+    internal SlackState Slack { get; init; }
 
     /// <summary>True if the store has reason to fear that a failover would lose this state. It then cannot stand in for a write.</summary>
     internal bool MayBeLost { get; init; }

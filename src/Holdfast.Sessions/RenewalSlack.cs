@@ -12,6 +12,10 @@ internal readonly record struct RenewalSlack(long MaxMs)
     public long AddTo(long exactMs, long nowMs) =>
         exactMs + Math.Min(Math.Min(MaxMs, (exactMs - nowMs) / 10), long.MaxValue - exactMs);
 
+    /// <summary>The slack for a TTL, if clients can see it. It leaves room for the error of a reported TTL, and 0 means no slack.</summary>
+    /// <remarks>It has whole seconds, so that rounding a TTL to seconds cannot lengthen it.</remarks>
+    public long GrantFor(long ttlMs) => Math.Max(0, (Math.Min(MaxMs, ttlMs / 10) / 1000 * 1000) - SlackRule.MaxReportErrorMs);
+
     /// <summary>Whether a stored expiry is neither too early nor too late for an exact one.</summary>
     public bool Covers(long storedMs, long exactMs, long nowMs) => exactMs <= storedMs && storedMs <= AddTo(exactMs, nowMs);
 }

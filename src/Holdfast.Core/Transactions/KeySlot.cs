@@ -59,6 +59,21 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether its last command has only asked for a TTL, which <see cref="SlackRenewals"/> may lengthen.</summary>
     public bool AllowsSlack { get; set; }
 
+    /// <summary>Whether a command of this transaction has named <see cref="ExpiresAtMs"/> as a TTL.</summary>
+    public bool HasNamedTtl { get; set; }
+
+    /// <summary>The entry of another key whose expiry this key has taken over, if that expiry may include slack.</summary>
+    public Entry? CopiedSlack { get; set; }
+
+    /// <summary>The stored entry from which the key has its expiry, if that expiry may include slack.</summary>
+    public Entry? SlackOrigin => CopiedSlack ?? (Basis is { Slack: not SlackState.None } ? Basis : null);
+
+    /// <inheritdoc cref="Sessions.Change.Slack"/>
+    public SlackState Slack { get; set; }
+
+    /// <inheritdoc cref="Sessions.Change.GrantedTtlSeconds"/>
+    public int GrantedTtlSeconds { get; set; }
+
     public ChangeKind Change { get; set; } = ChangeKind.Check;
 
     /// <summary>The size of the value that is put, as the budget has counted it.</summary>
@@ -169,7 +184,9 @@ internal sealed class KeySlot(SessionKey key)
         {
             IsPrecaution = isPrecaution,
             IsOfRename = Change == ChangeKind.Put ? (Intent & Intent.MoveTo) != 0 : Change == ChangeKind.Delete && IsRenamed,
-            IsAbsolute = IsExpiryAbsolute,
+            IsAbsolute = IsExpiryAbsolute || Slack == SlackState.Barred,
+            Slack = Slack,
+            GrantedTtlSeconds = GrantedTtlSeconds,
             Basis = Basis ?? default,
             EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
             Edited = edited,

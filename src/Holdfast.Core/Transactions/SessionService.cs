@@ -60,6 +60,8 @@ internal sealed class SessionService(
 
     public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
 
+    public ReportedSlack ReportedSlack { get; } = new();
+
     /// <summary>The client of all HTTP requests.</summary>
     public WaitingClient ClientWithoutWait => field ??= new(Waits, Limits, requests: null, hasClosed: () => false);
 
@@ -161,13 +163,31 @@ internal sealed class SessionService(
     public ValueTask<Outcome> FlushAsync(int[] databases) =>
         new SingleRequest.Flush(this, databases) { Origin = Origins.Operator }.ServeAsync();
 
+    /// <summary>The seconds that a served entry has left, rounded up; 0 for never. The client may write them back.</summary>
+    public int TtlToReport(in Entry served)
+    {
+        if (served.Slack == SlackState.None || served.EndsAtMs == 0)
+        {
+            return served.Value.TtlSecondsLeft;
+        }
+
+        var nowMs = store.NowMs;
+        return SessionTtl.Until(ReportedSlack.Report(served, nowMs), nowMs).Seconds;
+    }
+
     /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>
     /// <param name="key">Must stay valid until the task has completed.</param>
     /// <param name="served">This method disposes of its value.</param>
     public async Task RenewServedAsync(SessionKey key, Entry served, SessionTtl ttl, IPAddress? client = null)
     {
         using var value = served.Value;
-        if (!ttl.IsMetBy(value.TtlSecondsLeft))
+
+        // Only Kask's table may keep a later expiry without a record of that slack.
+        var mayKeepExpiry =
+            ttl.IsNever
+            || (served.Slack == SlackState.Granted && served.TtlSeconds == ttl.Seconds)
+            || !store.Supports(key, Need.Conditions);
+        if (!mayKeepExpiry || !ttl.IsMetBy(value.TtlSecondsLeft))
         {
             await new SingleRequest.Renew(this, key, served, ttl) { Client = client }.ServeAsync();
         }

@@ -138,7 +138,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             var slot = Transaction.SlotOf(key);
             slot.Borrow(served);
             Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
-            Transaction.AllowSlack(key);
+            Transaction.NoteTtl(key);
             slot.Dependency = Dependency.Value; // another renewal is no conflict
             return default;
         }
@@ -168,7 +168,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
                     ttl.EndFrom(Transaction.NowMs),
                     condition == Condition.Absent ? Intent.Create : Intent.Save
                 );
-                Transaction.AllowSlack(key);
+                Transaction.NoteTtl(key);
             }
         }
     }

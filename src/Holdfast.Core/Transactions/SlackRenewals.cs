@@ -5,7 +5,9 @@ using Holdfast.Values;
 
 namespace Holdfast.Transactions;
 
-/// <summary>Applies <c>sessions.renewal_slack</c> to the changes of one attempt. A save of the stored bytes counts as a renewal.</summary>
+/// <summary>
+/// Applies <c>sessions.renewal_slack</c> and the <see cref="SlackRule"/> to the changes of one attempt. A save of the stored bytes counts as a renewal.
+/// </summary>
 internal sealed class SlackRenewals
 {
     private readonly Transaction _transaction;
@@ -15,11 +17,29 @@ internal sealed class SlackRenewals
     /// <summary>The entry of each slot, as last seen. Null if it is missing or unknown.</summary>
     private Entry?[] _stored;
 
+    /// <summary>Whether this object has asked the store. Until then, the entry of a put is only a recalled copy.</summary>
+    private bool _hasRead;
+
     public SlackRenewals(Transaction transaction)
     {
         var store = transaction.Service.Store;
         (_transaction, _slack, _slots) = (transaction, store.Traits.RenewalSlack, transaction.UsedSlots());
         _stored = Array.ConvertAll(_slots, slot => IsPut(slot) ? store.Recall(slot.Key) : slot.Basis);
+    }
+
+    /// <summary>Whether a change may get slack, or may replace an entry that has had some.</summary>
+    public static bool Concern(ReadOnlySpan<KeySlot> slots, SessionService service, long nowMs)
+    {
+        var mayReplaceSlack = MayReplaceSlack(service, nowMs);
+        foreach (var slot in slots)
+        {
+            if (slot.Stores && (slot.AllowsSlack || slot.SlackOrigin is not null || (mayReplaceSlack && !slot.IsRead)))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Returns true if one read shows that the store has all that the attempt would write. The attempt is then done.</summary>
@@ -48,18 +68,26 @@ internal sealed class SlackRenewals
         return true;
     }
 
-    /// <summary>Lengthens each renewal of the commit. A first expiry and a shorter one stay exact.</summary>
-    public void AddSlack()
+    /// <summary>Gives each written key its state of slack, and lengthens the renewals that repeat their key's TTL.</summary>
+    /// <exception cref="AttemptException">The storage is away.</exception>
+    public async ValueTask PlanAsync()
     {
-        foreach (var (slot, entry) in _slots.Zip(_stored))
+        if (!_hasRead && MayReplaceSlack(_transaction.Service, _transaction.NowMs) && !All(IsKnownWellEnough))
         {
-            if (entry is { EndsAtMs: > 0 } stored && Renews(slot, stored))
+            await TryReadAsync();
+        }
+
+        foreach (var (slot, stored) in _slots.Zip(_stored))
+        {
+            if (slot.Stores && (slot.CopiedSlack ?? (slot.IsRead ? slot.Basis : stored)) is { } earlier)
             {
-                var latestMs = _slack.AddTo(slot.ExpiresAtMs, _transaction.NowMs);
-                slot.ExpiresAtMs = stored.EndsAtMs <= latestMs ? latestMs : slot.ExpiresAtMs;
+                Plan(slot, earlier, grantMs: slot.CopiedSlack is null ? GrantMsFor(slot, stored) : 0);
             }
         }
     }
+
+    private static bool MayReplaceSlack(SessionService service, long nowMs) =>
+        service.Store.Traits.RenewalSlack.IsOn || service.ReportedSlack.MayBeWrittenBack(nowMs);
 
     private static bool IsPut(KeySlot slot) => slot.Change == ChangeKind.Put;
 
@@ -86,12 +114,54 @@ internal sealed class SlackRenewals
 
     private bool NeedsNoWrite(KeySlot slot, Entry? entry) =>
         slot is { Change: ChangeKind.Check, Deletes: false, IsLogout: false }
-        || (entry is { } stored && Renews(slot, stored) && _slack.Covers(stored.EndsAtMs, slot.ExpiresAtMs, _transaction.NowMs));
+        || (
+            entry is { Slack: SlackState.Granted } stored
+            && stored.EndsAtMs >= slot.ExpiresAtMs
+            && GrantMsFor(slot, stored) is > 0 and var grantMs
+            && stored.EndsAtMs - slot.ExpiresAtMs <= grantMs
+        );
+
+    /// <param name="earlier">The entry from which the key has its state of slack.</param>
+    private void Plan(KeySlot slot, Entry earlier, long grantMs)
+    {
+        var ttlMs = TtlMsOf(slot);
+        var keepsExpiry = IsPut(slot) && slot.ExpiresAtMs == earlier.EndsAtMs;
+        (slot.Slack, slot.GrantedTtlSeconds) = (SlackRule.StateAfter(earlier, ttlMs, keepsExpiry), earlier.TtlSeconds);
+        if (grantMs > 0 && slot.Slack != SlackState.Barred && SlackRule.RepeatsTtl(earlier, ttlMs))
+        {
+            slot.Slack = SlackState.Granted;
+            slot.ExpiresAtMs += grantMs;
+        }
+    }
+
+    private long? TtlMsOf(KeySlot slot) => slot.HasNamedTtl ? slot.ExpiresAtMs - _transaction.NowMs : null;
+
+    /// <summary>Returns 0 unless the change is a renewal that may have slack.</summary>
+    private long GrantMsFor(KeySlot slot, Entry? entry) =>
+        entry is { Slack: not SlackState.Barred } stored && SlackRule.RepeatsTtl(stored, TtlMsOf(slot)) && Renews(slot, stored)
+            ? _slack.GrantFor(slot.ExpiresAtMs - _transaction.NowMs)
+            : 0;
+
+    /// <summary>
+    /// Another instance may have changed the key since its copy was made. That is harmless for the usual save of a new value, which
+    /// repeats the TTL and gets no slack, and for a save that bars the key anyway.
+    /// </summary>
+    private bool IsKnownWellEnough(KeySlot slot, Entry? copy) =>
+        !IsPut(slot)
+        || (
+            GrantMsFor(slot, copy) == 0
+            && (
+                slot.IsRead
+                || copy is { Slack: not SlackState.None }
+                || (copy is { } known && SlackRule.RepeatsTtl(known, TtlMsOf(slot)))
+            )
+        );
 
     /// <summary>Fetches only a value that is as long as the new one, so the request's own size bounds the memory.</summary>
     private async ValueTask<bool> TryReadAsync()
     {
-        var lengths = Array.ConvertAll(_slots, slot => IsPut(slot) ? BytesOf(slot).Length : -1);
+        _hasRead = true;
+        var lengths = Array.ConvertAll(_slots, slot => IsPut(slot) && MayRenew(slot) ? BytesOf(slot).Length : -1);
         try
         {
             _stored = (

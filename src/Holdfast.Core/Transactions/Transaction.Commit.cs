@@ -20,6 +20,9 @@ internal sealed partial class Transaction
     /// <summary>Whether the store has refused the commit of an earlier attempt.</summary>
     private bool _hadConflict;
 
+    /// <summary>Whether <see cref="SlackRenewals"/> has seen the changes of this attempt.</summary>
+    private bool _hasPlannedSlack;
+
     /// <summary>Whether the store may have got the changes of this attempt.</summary>
     public bool HasSentCommit => _commit is not null;
 
@@ -114,15 +117,15 @@ internal sealed partial class Transaction
         }
 
         // A write that finds nothing to do, as a repeated HDEL, must have the primary confirm that.
-        if (_hasReadToWrite && service.Store.State.HasReadStandbySince(NowMs))
+        var needsPrimary = _hasReadToWrite && service.Store.State.HasReadStandbySince(NowMs);
+        if (needsPrimary)
         {
-            _allowsSlack = false;
             Require(Changes.Deletes);
         }
 
-        if (_allowsSlack)
+        if (!_hasPlannedSlack && Changes != Changes.None && SlackRenewals.Concern(_slots.All, service, NowMs))
         {
-            return SkipOrCommitAsync();
+            return SkipOrCommitAsync(maySkip: !needsPrimary && _flushes is null && _outbox is not { HasPublished: true });
         }
 
         if (_outbox is { HasPublished: true } && Changes <= Changes.OptionalRenewals && runner.Work.NeedsReceipts)
@@ -147,16 +150,16 @@ internal sealed partial class Transaction
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Attempt> SkipOrCommitAsync()
+    private async ValueTask<Attempt> SkipOrCommitAsync(bool maySkip)
     {
-        _allowsSlack = false;
+        _hasPlannedSlack = true;
         SlackRenewals renewals = new(this);
-        if (_flushes is null && _outbox is not { HasPublished: true } && await renewals.TrySkipAsync())
+        if (maySkip && await renewals.TrySkipAsync())
         {
             return Attempt.Done.Instance;
         }
 
-        renewals.AddSlack();
+        await renewals.PlanAsync();
         return await CommitAsync();
     }
 

@@ -74,6 +74,15 @@ internal sealed partial class Transaction
         return slot.ExpiresAtMs;
     }
 
+    /// <summary>As <see cref="ExpiryOf"/>, for a reply. The client may write it back.</summary>
+    public long ExpiryToReport(SessionKey key)
+    {
+        var expiresAtMs = ExpiryOf(key);
+        return expiresAtMs != 0 && _slots.Find(key) is { SlackOrigin: { } origin } slot
+            ? service.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.HasNamedTtl)
+            : expiresAtMs;
+    }
+
     /// <summary>As <see cref="ExpiryOf"/>, for the put of an edit. An edit in place has no conflict with a renewal.</summary>
     public long ExpiryToKeep(SessionKey key) =>
         _slots.Find(key) is { IsInPlace: true } slot && !IsOver(slot.ExpiresAtMs) ? slot.ExpiresAtMs : ExpiryOf(key);

@@ -34,7 +34,6 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private Deletion? _deletion;
     private TransactionPages? _pages;
     private Outbox? _outbox;
-    private bool _allowsSlack;
 
     public SessionService Service => service;
 
@@ -141,13 +140,15 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     }
 
     /// <summary>Call this after a put or a renewal whose client has named a TTL, and not a time.</summary>
-    public void AllowSlack(SessionKey key)
+    /// <param name="allowsSlack">False if <c>sessions.renewal_slack</c> does not apply to the command.</param>
+    public void NoteTtl(SessionKey key, bool allowsSlack = true)
     {
-        if (service.Store.Traits.RenewalSlack.IsOn)
-        {
-            _allowsSlack = SlotOf(key).AllowsSlack = true;
-        }
+        var slot = SlotOf(key);
+        (slot.HasNamedTtl, slot.AllowsSlack) = (true, allowsSlack && service.Store.Traits.RenewalSlack.IsOn);
     }
+
+    /// <summary>Call this after a put that gives a key the expiry of another key, which was read.</summary>
+    public void NoteExpiryCopied(SessionKey from, SessionKey to) => SlotOf(to).CopiedSlack = SlotOf(from).SlackOrigin;
 
     public IEnumerable<KeySlot> SlotsIn(int database) =>
         _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
@@ -265,6 +266,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
     {
+        slot.HasNamedTtl &= expiresAtMs == slot.ExpiresAtMs;
         (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
             ? (ChangeKind.Delete, null, 0)
             : (kind, value, expiresAtMs);
@@ -291,7 +293,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _pages?.Clear();
         (_flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
         (_outbox, LazyReads, _commit, Changes) = (null, null, null, Changes.None);
-        _isStale = _hasReadToWrite = _allowsSlack = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
+        _isStale = _hasReadToWrite = _hasPlannedSlack = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

@@ -75,7 +75,7 @@ internal sealed class CommitBatch(
                     break;
                 case ChangeKind.Put:
                     _lastTombstoneEndMs = Math.Max(_lastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
-                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.IsValueImmutable);
+                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew:
                     Renew(change, nowMs);
@@ -99,7 +99,7 @@ internal sealed class CommitBatch(
         {
             if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
-                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds);
+                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds, renewal.Slack);
             }
         }
         catch (RocksDbException)
@@ -205,10 +205,10 @@ internal sealed class CommitBatch(
     /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one and the root of a paged
     /// one always go there, because many sessions share them.
     /// </summary>
-    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, bool isImmutable)
+    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isImmutable)
     {
         bool isWanted = kind != EntryKind.Bytes && (kind.IsPaged() || value.Length >= LargeCollectionBytes || _entries.GetValueOrDefault(key).IsCached);
-        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds);
+        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds, slack);
         if (isWanted && value.Length < cache.EntryMaxBytes)
         {
             _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
@@ -292,9 +292,9 @@ internal sealed class CommitBatch(
         return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
-    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds)
+    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack)
     {
-        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds };
+        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds, Slack = slack };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh || kind.IsPaged();
         JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
@@ -312,10 +312,11 @@ internal sealed class CommitBatch(
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
         long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
-        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), isImmutable: !isWritten);
+        SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
+        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, isImmutable: !isWritten);
         if (endsAtMs > nowMs)
         {
-            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs);
+            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs) { Slack = change.Slack };
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
             renewals.Add(renewal);

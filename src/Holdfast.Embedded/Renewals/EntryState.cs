@@ -16,6 +16,9 @@ internal readonly record struct EntryState(EntryHeader Header, long WriteId = 0,
     /// <summary>0 for never. It can change from one call to the next.</summary>
     public long EndsAtMs => Renewal?.EndsAtMs ?? Header.ExpiresAtMs;
 
+    /// <summary>The slack on the disk counts only after a crash has lost the renewal, which has the exact end.</summary>
+    public SlackState Slack => Renewal?.Slack ?? Header.Slack;
+
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
     public static EntryState Of(ReadOnlySpan<byte> entry, RenewalTable renewals)
     {

@@ -26,6 +26,9 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
 
     public long StoredEndMs => storedEndMs;
 
+    /// <summary>Whether even <see cref="EndsAtMs"/> may include slack, from an earlier crash.</summary>
+    public SlackState Slack { get; init; }
+
     public long EndsAtMs => Volatile.Read(ref _endsAtMs);
 
     public int CostBytes => key.Utf8.Length + OverheadBytes;
@@ -90,6 +93,11 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         bool isNear = change.IsAbsolute
             ? end == storedEndMs
             : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
-        return _endsAtMs > nowMs && end > nowMs && end <= storedEndMs && isNear && change.Accepts(version, _endsAtMs);
+        return _endsAtMs > nowMs
+            && end > nowMs
+            && end <= storedEndMs
+            && isNear
+            && change.Slack == Slack
+            && change.Accepts(version, _endsAtMs);
     }
 }

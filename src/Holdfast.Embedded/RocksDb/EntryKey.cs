@@ -39,7 +39,7 @@ internal readonly ref struct EntryKey
     /// <summary>Reads the header of an entry from the database.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
     public static EntryHeader HeaderOf(ReadOnlySpan<byte> entry) =>
-        EntryHeader.TryRead(entry, out EntryHeader header) ? header with { TtlSeconds = header.TtlSecondsIn(entry) } : throw new RocksDbException(Damaged);
+        EntryHeader.TryRead(entry, out EntryHeader header) ? header.WithStampOf(entry) : throw new RocksDbException(Damaged);
 
     /// <summary>The length of the value in an entry.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>

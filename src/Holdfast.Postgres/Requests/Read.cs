@@ -104,17 +104,23 @@ internal sealed class Read : Request<Snapshot>
         }
 
         _ids?.NoteRead(_keys[index], DigestAt(index), entry[header.SealedId]);
+        header = header.WithStampOf(entry);
+        Entry found = new(header.Kind, BytesValue.Omitted, endsAtMs, version)
+        {
+            TtlSeconds = header.TtlSeconds,
+            Slack = header.Slack,
+            MayBeLost = MayBeLost,
+        };
         if (!_wantsValue(index, length))
         {
-            return new Entry(header.Kind, BytesValue.Omitted, endsAtMs, version) { MayBeLost = MayBeLost };
+            return found;
         }
 
         byte[] value = GC.AllocateUninitializedArray<byte>(length);
         return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
-            ? new BytesValue(header.Kind, value, endsAtMs, version, nowMs).Entry with
+            ? found with
             {
-                TtlSeconds = header.TtlSecondsIn(entry),
-                MayBeLost = MayBeLost,
+                Value = new BytesValue(header.Kind, value, endsAtMs, version, nowMs),
             }
             : null;
     }

@@ -25,7 +25,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
 
     public long EndsAtMs { get; init; }
 
-    /// <summary>Empty unless it is a put, or a renewal with another TTL than the entry has.</summary>
+    /// <summary>Empty unless it is a put, or a renewal with another TTL or state of slack than the entry has.</summary>
     public byte[] Entry { get; init; } = [];
 
     /// <summary>The start of the nonce, which is new for each put. A renewal keeps the version.</summary>
@@ -69,7 +69,11 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         if (ValueToSeal(change, ttlSeconds) is var (kind, value))
         {
             // The header has no end, because its tag would cover it. A renewal then writes only its column.
-            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids) with { TtlSeconds = ttlSeconds };
+            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids) with
+            {
+                TtlSeconds = ttlSeconds,
+                Slack = change.Slack,
+            };
             entry = GC.AllocateUninitializedArray<byte>(EntrySeal.EntryBytes(value.Length, header));
             seal.Encrypt(header, value, entry, ids);
         }
@@ -88,6 +92,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
                 ? result with
                 {
                     TtlSeconds = TtlStamp.Round(ttlSeconds),
+                    Slack = change.Slack,
                 }
                 : null,
         };
@@ -107,19 +112,21 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             _ => null,
         };
 
-    /// <summary>The usual renewal repeats the TTL, and seals nothing. A large value keeps its old TTL stamp.</summary>
+    /// <summary>The usual renewal repeats the TTL, and seals nothing.</summary>
     private static (EntryKind Kind, ReadOnlySequence<byte> Value)? ValueToSeal(in Change change, int ttlSeconds) =>
         change switch
         {
             { Kind: ChangeKind.Put } => (change.EntryKind, change.Value),
-            {
-                Kind: ChangeKind.Renew,
-                Condition: Condition.SameValue or Condition.Unchanged,
-                Basis.Value: BytesValue { Length: <= MaxRewrittenBytes } value
-            } when value != BytesValue.Omitted && TtlStamp.Round(ttlSeconds) != change.Basis.TtlSeconds => (
+            { Kind: ChangeKind.Renew, Condition: Condition.SameValue or Condition.Unchanged, Basis.Value: BytesValue value }
+                when value != BytesValue.Omitted && NeedsNewStamp(change, ttlSeconds) => (
                 change.Basis.Kind,
                 new(value.ToMemory())
             ),
             _ => null,
         };
+
+    /// <summary>A large value keeps an outdated TTL. Its state of slack must be right, and changes at most twice.</summary>
+    private static bool NeedsNewStamp(in Change renewal, int ttlSeconds) =>
+        renewal.Slack != renewal.Basis.Slack
+        || (renewal.Basis.Value.Length <= MaxRewrittenBytes && TtlStamp.Round(ttlSeconds) != renewal.Basis.TtlSeconds);
 }

@@ -45,6 +45,9 @@ internal sealed class Call
     /// <summary>It is set before the method of the command runs. A command about subscriptions has none outside MULTI.</summary>
     public Transaction Transaction { get; set; } = null!;
 
+    /// <summary>Whether a script has called it.</summary>
+    public bool IsInScript { get; private init; }
+
     /// <summary>What it needs from the store about its keys.</summary>
     public Reads Reads => _reads ??= Command!.ReadsOf?.Invoke(Arguments) ?? Command.Reads;
 
@@ -188,7 +191,8 @@ internal sealed class Call
     }
 
     /// <summary>Another command in this one's transaction.</summary>
-    public Call Nested(Arguments arguments) => new(arguments, Client, Server) { Transaction = Transaction };
+    public Call Nested(Arguments arguments) =>
+        new(arguments, Client, Server) { Transaction = Transaction, IsInScript = Command?.Has(Traits.RunsScript) is true };
 
     /// <summary>Runs another command within this one's transaction, with all checks. Its error is its reply.</summary>
     /// <param name="arguments">Must not change until the transaction is disposed.</param>

@@ -125,6 +125,7 @@ internal static class KeyCommands
         }
 
         call.Transaction.Put(key, value, call.Transaction.ExpiryOf(call.Key), intent);
+        call.Transaction.NoteExpiryCopied(call.Key, key);
         return true;
     }
 }

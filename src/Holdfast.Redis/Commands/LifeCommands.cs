@@ -40,7 +40,7 @@ internal static class LifeCommands
     private static async ValueTask<Reply> ReadAsync(Call call, TimeUnit unit)
     {
         var exists = await call.Transaction.ReadAsync(call.Key) is not null;
-        var end = call.Transaction.ExpiryOf(call.Key);
+        var end = call.Transaction.ExpiryToReport(call.Key);
         if (end == 0)
         {
             return Reply.Integer(exists ? -1 : -2);
@@ -69,9 +69,9 @@ internal static class LifeCommands
         }
 
         transaction.Renew(call.Key, end, isAbsolute: !unit.IsFromNow);
-        if (unit.IsFromNow && options is null)
+        if (unit.IsFromNow)
         {
-            transaction.AllowSlack(call.Key);
+            transaction.NoteTtl(call.Key, allowsSlack: options is null && !call.IsInScript);
         }
 
         return Reply.Integer(1);

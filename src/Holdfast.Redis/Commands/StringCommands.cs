@@ -61,7 +61,7 @@ internal static class StringCommands
         )
         {
             call.Transaction.Renew(call.Key, end, isOptional: true, isAbsolute: options.Unit is { IsFromNow: false });
-            AllowSlack(call, options);
+            NoteTtl(call, options);
         }
 
         return Reply.StringOrNull(value?.Bytes);
@@ -143,7 +143,7 @@ internal static class StringCommands
                 end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
                 options.IfAbsent ? Intent.Create : intent
             );
-            AllowSlack(call, options);
+            NoteTtl(call, options);
         }
 
         if (options.ReturnsOld)
@@ -154,18 +154,18 @@ internal static class StringCommands
         return isWritten ? Reply.Ok : Reply.Null;
     }
 
-    private static void AllowSlack(Call call, StringOptions options)
+    private static void NoteTtl(Call call, StringOptions options)
     {
         if (options.Unit is { IsFromNow: true })
         {
-            call.Transaction.AllowSlack(call.Key);
+            call.Transaction.NoteTtl(call.Key, allowsSlack: !call.IsInScript);
         }
     }
 
     private static Reply SetEx(Call call, TimeUnit unit)
     {
         call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true), Intent.Save);
-        call.Transaction.AllowSlack(call.Key);
+        call.Transaction.NoteTtl(call.Key, allowsSlack: !call.IsInScript);
         return Reply.Ok;
     }
 

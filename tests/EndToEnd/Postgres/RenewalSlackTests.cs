@@ -37,7 +37,7 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
                 ["EXPIRE k 36000", "PEXPIRE k 36000000", "GETEX k EX 36000", "SETEX k 36000 v", "SET k v XX EX 36000"]
         )
         {
-            await AssertTtlAsync(37_800, "SETEX k 30000 v", renewal);
+            await AssertTtlAsync(37_800, "DEL k", "SETEX k 36000 v", renewal);
             var writer = await AskRowAsync($"SELECT xmin::text FROM {_table}");
 
             await AssertTtlAsync(37_800, "GET k", renewal, renewal);
@@ -53,7 +53,7 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
         http.DefaultRequestHeaders.Add("Holdfast-TTL", "36000");
         foreach (var method in (HttpMethod[])[HttpMethod.Get, HttpMethod.Post])
         {
-            await AssertTtlAsync(30_000, "DEL k", "SETEX k 30000 v");
+            await AssertTtlAsync(36_000, "DEL k", "SETEX k 36000 v");
             using HttpRequestMessage request = new(method, "k")
             {
                 Content = method == HttpMethod.Post ? new StringContent("v") : null,
@@ -75,7 +75,7 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
         await AssertTtlAsync(36_000, "SET k v", "EXPIRE k 36000");
         await AssertTtlAsync(36_000, "EXPIRE k 36001", "SETEX k 36000 w");
         await AssertTtlAsync(9_000, "EXPIRE k 9000");
-        await AssertTtlAsync(11_000, "EXPIRE k 10000");
+        await AssertTtlAsync(9_900, "EXPIRE k 9000");
         await AssertTtlAsync(20_000, $"EXPIREAT k {TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 20_000}");
         await AssertTtlAsync(20_000, "SET k w KEEPTTL");
         await AssertTtlAsync(25_000, "EXPIRE k 25000 GT");
@@ -86,16 +86,55 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
         );
     }
 
+    [Theory]
+    [InlineData("'EXPIRE',KEYS[1],36000")]
+    [InlineData("'GETEX',KEYS[1],'EX',36000")]
+    [InlineData("'SETEX',KEYS[1],36000,'v'")]
+    public async Task A_script_stays_exact(string command)
+    {
+        var script = $"EVAL return(redis.call({command})) 1 k";
+
+        await AssertTtlAsync(36_000, "SETEX k 36000 v", script);
+        await AssertTtlAsync(37_800, "EXPIRE k 36000");
+        await AssertTtlAsync(36_000, "MULTI", script, "EXEC");
+    }
+
+    [Fact]
+    public async Task A_key_keeps_its_slack_through_new_values_and_a_new_name()
+    {
+        await AssertTtlAsync(37_800, "SETEX old 36000 v", "EXPIRE old 36000", "APPEND old w", "RENAME old k");
+        var writer = await AskRowAsync($"SELECT xmin::text FROM {_table}");
+        await AssertTtlAsync(37_800, "EXPIRE k 36000");
+        Assert.Equal(writer, await AskRowAsync($"SELECT xmin::text FROM {_table}"));
+
+        await AssertTtlAsync(36_000, "SETEX k 36000 new");
+        await AssertTtlAsync(37_800, "EXPIRE k 36000");
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100_000)]
+    public async Task A_key_that_had_slack_gets_none_after_another_TTL_until_it_is_deleted(int valueBytes)
+    {
+        var save = $"SETEX k 36000 {new string('v', valueBytes)}";
+        await AssertTtlAsync(37_800, save, "EXPIRE k 36000");
+
+        await AssertTtlAsync(37_800, "EXPIRE k 37800", "EXPIRE k 37800");
+        await AssertTtlAsync(36_000, "SET k other", save, save, "EXPIRE k 36000");
+
+        await AssertTtlAsync(37_800, "DEL k", save, save);
+    }
+
     [Fact]
     public async Task The_stored_row_decides_and_not_the_copy_of_the_last_read()
     {
-        await AssertTtlAsync(37_800, "SETEX k 30000 v", "EXPIRE k 36000");
+        await AssertTtlAsync(37_800, "SETEX k 36000 v", "EXPIRE k 36000");
         await AskRowAsync($"UPDATE {_table} SET ends_at_ms = ends_at_ms - 9000000");
         await AssertTtlAsync(37_800, "SETEX k 36000 v");
 
         await AskRowAsync($"UPDATE {_table} SET entry = ''");
         Assert.Equal("+OK\r\n", await _client.AskAsync("SETEX", "k", "36000", "v"));
-        await AssertTtlAsync(37_800, "EXPIRE k 36001", "EXPIRE k 36000");
+        await AssertTtlAsync(37_800, "EXPIRE k 36000");
 
         await AskRowAsync($"DELETE FROM {_table}");
         Assert.Equal(":0\r\n", await _client.AskAsync("EXPIRE", "k", "36000"));

@@ -85,7 +85,7 @@ public sealed class StandbyReadTests : IAsyncLifetime
         );
         await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!]);
         await using var client = await RedisSocket.ConnectAsync(proxy.Redis);
-        await client.AskAsync("SETEX", "user", "30000", "in");
+        await client.AskAsync("SETEX", "user", "36000", "in");
         await client.AskAsync("EXPIRE", "user", "36000");
         await UntilStatusAsync("Standby reads are ready");
         _routes[0].Cut();

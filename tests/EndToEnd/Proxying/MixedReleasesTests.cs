@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Redis;
 using Holdfast.Acceptance.Released;
@@ -102,12 +103,39 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         }
     }
 
-    private static Testing.HoldfastProcess StartReleased(string program, string url, TemporaryFolder folder) =>
+    [Fact]
+    public async Task Each_release_reads_and_renews_the_keys_to_which_the_other_has_given_slack()
+    {
+        var slack = ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m");
+        using TemporaryFolder folder = new();
+        var (url, _) = await postgres.NewSchemaAsync();
+        await using var old = StartReleased(ReleasedProgram.Find("0.6.0"), url, folder, slack);
+        await old.ServingAsync();
+        await using var current = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout, slack);
+
+        foreach (var (first, second) in new[] { (old.Redis!, current.Redis!), (current.Redis!, old.Redis!) })
+        {
+            await first.AskAsync("DEL k other", "SETEX k 36000 v", "EXPIRE k 36000", "COPY k other", "EXPIRE other 20000");
+
+            Assert.Equal("*2\r\n$1\r\nv\r\n$1\r\nv\r\n", await second.AskAsync("MGET k other"));
+            Assert.InRange(await second.AskNumberAsync("TTL k"), 37_000, 37_800);
+            Assert.InRange(await second.AskNumberAsync("EXPIRE k 36000", "EXPIRE k 36000", "TTL k"), 37_000, 37_800);
+            Assert.Equal("$1\r\nv\r\n", await first.AskAsync("GET k"));
+        }
+    }
+
+    private static Testing.HoldfastProcess StartReleased(
+        string program,
+        string url,
+        TemporaryFolder folder,
+        params (string, string)[] more
+    ) =>
         Testing.HoldfastProcess.StartLine(
             [program, "serve"],
             folder.Path,
             [
                 .. s_common,
+                .. more,
                 ("HOLDFAST__LISTEN_ADDRESS", "127.0.0.1"),
                 ("HOLDFAST__LISTEN_PORT", "0"),
                 ("HOLDFAST__ADMIN__SOCKET", "admin.sock"),

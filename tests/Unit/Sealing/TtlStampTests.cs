@@ -1,3 +1,4 @@
+using Holdfast.Sessions;
 using Xunit;
 
 namespace Holdfast.Sealing.Tests;
@@ -22,4 +23,20 @@ public sealed class TtlStampTests
         Assert.Equal(read, TtlStamp.Read(nonce));
         Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 9], nonce[..9]);
     }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1_440, 1_440)]
+    [InlineData(31_536_000, 31_536_000)]
+    [InlineData(int.MaxValue, 0)]
+    public void A_stamp_keeps_each_state_of_slack_with_any_TTL(int written, int read) =>
+        Assert.All(Enum.GetValues<SlackState>(), slack =>
+        {
+            var nonce = new byte[12];
+            Assert.Equal(SlackState.None, TtlStamp.ReadSlack(nonce));
+
+            TtlStamp.Write(written, nonce, slack);
+
+            Assert.Equal((read, slack), (TtlStamp.Read(nonce), TtlStamp.ReadSlack(nonce)));
+        });
 }
