@@ -31,6 +31,7 @@ internal sealed class InProcessInstance : IEngine, IAsyncDisposable
             CanaryInterval = TimeSpan.Zero,
             SentinelInterval = TimeSpan.Zero,
         };
+        options.Limits.ClientTimeout = TimeSpan.FromSeconds(59);
         _server = new(options, this, TimeProvider.System, logOutput: Stream.Null);
     }
 

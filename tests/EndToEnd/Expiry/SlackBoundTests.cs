@@ -12,7 +12,9 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
 {
     private const int SlackSeconds = 120;
 
-    private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
+    private readonly FakeTimeProvider _time = new(
+        DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())
+    );
     private readonly List<InProcessInstance> _instances = [];
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { MaxConnectionsPerServer = 1 });

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Claims;
 using System.Text;
-using Holdfast.Acceptance.AspNetCore;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Embedded;
@@ -118,7 +117,11 @@ public sealed class ReleasedSiteTests
         async Task<string?> RoleOfAsync(string cookie)
         {
             string? role = null;
-            await site.VisitAsync(cookies[cookie], context => Task.FromResult(role = context.User.FindFirstValue("role")));
+            await site.VisitAsync(cookies[cookie], context =>
+            {
+                role = context.User.FindFirstValue("role");
+                return Task.CompletedTask;
+            });
             return role;
         }
     }
