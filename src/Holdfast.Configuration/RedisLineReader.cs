@@ -12,6 +12,7 @@ internal sealed partial class RedisLineReader
     private const int MaxFiles = 100;
     private const string StandardInput = "standard input";
 
+    private readonly List<(RedisLine Include, string Folder)> _includes = [];
     private int _files;
 
     /// <param name="input">The text for the argument <c>-</c>, from <see cref="RedisFile"/>.</param>
@@ -45,6 +46,27 @@ internal sealed partial class RedisLineReader
     public List<string> Errors { get; } = [];
 
     public List<string> Warnings { get; } = [];
+
+    /// <summary>Returns the files with a password that a wildcard has skipped, because their names begin with a dot.</summary>
+    public IEnumerable<(RedisLine Include, string File)> FindSkippedPasswords() =>
+        _includes.SelectMany(one => FindSkippedPasswords(one.Folder, one.Include.Value).Select(file => (one.Include, file)));
+
+    /// <summary>A reader of its own takes each file, so that no mistake in it stops the start.</summary>
+    private static List<string> FindSkippedPasswords(string folder, string pattern)
+    {
+        List<string> found = [];
+        foreach (var file in RedisPaths.FindSkippedFiles(folder, pattern))
+        {
+            RedisLineReader skipped = new([]) { Folder = folder };
+            skipped.Try(file, () => skipped.AddSources([new(file, RedisFile.Read(file))]));
+            if (skipped.Lines.FindLast(line => line.Name == "requirepass") is { } password && !password.Is(""))
+            {
+                found.Add(file);
+            }
+        }
+
+        return found;
+    }
 
     /// <summary>Wrong quotes must not lose the password in a line that is ignored, or show it in an error.</summary>
     [GeneratedRegex(@"\s--[a-z]|requirepass[\s=]", RegexOptions.IgnoreCase)]
@@ -215,8 +237,12 @@ internal sealed partial class RedisLineReader
         if (line.Name != "include")
         {
             Lines.Add(line);
+            return;
         }
-        else if (ReadFiles(line.Value) is [_, ..] sources)
+
+        var sources = ReadFiles(line.Value);
+        _includes.Add((line, Folder));
+        if (sources.Count > 0)
         {
             AddSources(sources);
         }

@@ -40,6 +40,23 @@ internal static partial class RedisPaths
             : files;
     }
 
+    /// <summary>Returns the files that a wildcard skips for their dot, and that Holdfast 0.6 has read. It knew only wildcards in the last part.</summary>
+    /// <inheritdoc cref="Combine" path="/param"/>
+    public static string[] FindSkippedFiles(string folder, string name)
+    {
+        var path = Path.GetFullPath(Path.Combine(folder, name));
+        var (parent, pattern) = (Path.GetDirectoryName(path), Path.GetFileName(path));
+        EnumerationOptions withHidden = new()
+        {
+            AttributesToSkip = 0,
+            MatchType = MatchType.Win32,
+            IgnoreInaccessible = true,
+        };
+        return pattern is ['*' or '?', ..] && Directory.Exists(parent)
+            ? [.. Directory.GetFiles(parent, pattern, withHidden).Where(file => Path.GetFileName(file) is ['.', ..])]
+            : [];
+    }
+
     /// <summary>
     /// Whether two files have the same order in every locale. Redis 7.0 sorts by the locale of its process, and later versions by bytes.
     /// </summary>

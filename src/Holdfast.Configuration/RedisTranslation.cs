@@ -26,13 +26,13 @@ internal sealed class RedisTranslation
 
     private readonly Dictionary<string, RedisLine> _last = [];
     private readonly List<string> _unneeded = [];
-    private readonly string _folder;
+    private readonly RedisLineReader _read;
     private bool _isProtected;
 
     /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
     public RedisTranslation(RedisLineReader read, bool isContainer)
     {
-        (Errors, Warnings, _folder, _isProtected) = ([.. read.Errors], [.. read.Warnings], read.Folder, !isContainer);
+        (Errors, Warnings, _read, _isProtected) = ([.. read.Errors], [.. read.Warnings], read, !isContainer);
         read.Lines.ForEach(line => _last[line.Name] = line);
         foreach (var line in read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line))
         {
@@ -87,6 +87,15 @@ internal sealed class RedisTranslation
         if (Has("requirepass", "") && !options.RequiresLogin)
         {
             Warnings.Add("requirepass: is empty, so no client needs a password: check the variable that should fill it");
+        }
+
+        if (!options.RequiresLogin)
+        {
+            Warnings.AddRange(
+                from skipped in _read.FindSkippedPasswords()
+                select $"{skipped.Include}: skips {Path.GetFileName(skipped.File)} for its dot, as Redis does, so no client needs the password "
+                    + "in that file. Holdfast 0.6 has read it: rename the file, or include it by its name"
+            );
         }
 
         void SetDefault(string path, Action set)
@@ -205,9 +214,9 @@ internal sealed class RedisTranslation
             "requirepass" => line.Value == "" ? [] : [("redis.password", line.Value)],
             "port" => line.Is("0") ? [] : [("redis.listen_port", line.Value)],
             "bind" => [("redis.listen_address", AddressesOf(line))],
-            "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_folder, line.Value))],
+            "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_read.Folder, line.Value))],
             "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
-            "dir" => _folder == "" ? [] : [("storage.embedded.path", _folder)],
+            "dir" => _read.Folder == "" ? [] : [("storage.embedded.path", _read.Folder)],
             "timeout" => [("redis.idle_timeout", line.Value)],
             "maxclients" => [("limits.max_connections", line.Value), ("limits.max_connections_per_client", line.Value)],
             "databases" => int.TryParse(line.Value, CultureInfo.InvariantCulture, out var count) && count is > 0 and <= 16
@@ -228,9 +237,9 @@ internal sealed class RedisTranslation
             ],
             "rename-command" when IsFlush(line.Values[0]) => [("redis.allow_flush", "false")],
             "tls-port" => HasTls ? [("redis.tls_port", line.Value)] : [],
-            "tls-cert-file" => HasTls ? [("tls.cert", RedisPaths.Combine(_folder, line.Value))] : [],
-            "tls-key-file" => HasTls ? [("tls.key", RedisPaths.Combine(_folder, line.Value))] : [],
-            "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_folder, line.Value))] : [],
+            "tls-cert-file" => HasTls ? [("tls.cert", RedisPaths.Combine(_read.Folder, line.Value))] : [],
+            "tls-key-file" => HasTls ? [("tls.key", RedisPaths.Combine(_read.Folder, line.Value))] : [],
+            "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
             "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
             "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "aclfile" or "user" or "daemonize" =>

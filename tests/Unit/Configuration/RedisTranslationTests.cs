@@ -133,6 +133,32 @@ public sealed class RedisTranslationTests
         Assert.DoesNotContain("hunter2", string.Concat(errors.Concat(warnings)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("*.conf", "requirepass hunter2\n", "port 1\n", true)]
+    [InlineData("*", "bad \"line\ninclude secret\ninclude conf.d/*\n", "port 1\n", true)]
+    [InlineData("*.conf", "requirepass hunter2\n", "requirepass hunter2a\n", false)]
+    [InlineData("*.conf", "# requirepass hunter2\nrequirepass \"\"\n", "port 1\n", false)]
+    [InlineData("1*.conf", "requirepass hunter2\n", "port 1\n", false)]
+    public void A_password_that_a_wildcard_skips_for_its_dot_is_not_lost_in_silence(
+        string pattern,
+        string hidden,
+        string visible,
+        bool warns
+    )
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Combine("conf.d"));
+        folder.Write("secret", "requirepass hunter2\n");
+        folder.Write("conf.d/.auth.conf", hidden);
+        folder.Write("conf.d/10.conf", visible);
+
+        var (_, errors, warnings, _) = Load(["--dir", folder.Path, "--include", $"conf.d/{pattern}"]);
+
+        Assert.Empty(errors);
+        Assert.Equal(warns, warnings.Any(line => line.Contains("include: skips .auth.conf", StringComparison.Ordinal)));
+        Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_empty_standard_input_is_not_silent() =>
         Assert.StartsWith("standard input: is empty", Assert.Single(Load(["-"]).Warnings), StringComparison.Ordinal);
