@@ -20,9 +20,10 @@ internal sealed record HostReport(HostAddress Address, HostState State, TimeSpan
 
     private string OnTimeline => Answer!.Timeline == HostAnswer.NoTimeline ? "" : $", on timeline {Answer.Timeline}";
 
-    /// <summary>True if that name in <c>synchronous_standby_names</c> means this host. The first part of its address counts too.</summary>
+    /// <summary>True if that name in <c>synchronous_standby_names</c> means this host. Its address and the first part of that count too.</summary>
     public bool HasStandbyName(string name) =>
         name.Equals(StandbyName ?? ConfiguredName, StringComparison.OrdinalIgnoreCase)
+        || Address.IsCalled(name)
         || name.Equals(Address.Name.Split('.')[0], StringComparison.OrdinalIgnoreCase);
 
     /// <summary>True if the log should tell of the change.</summary>

@@ -6,11 +6,12 @@ internal static class StandbyTimelines
 {
     /// <summary>
     /// A table with one row, whose columns are null without a stream. A receiver calls itself "streaming" before its upstream has
-    /// accepted its timeline, so the stream counts only after a message has come.
+    /// accepted its timeline, so the stream counts only after a message has come. Until then, both times are the receiver's start.
     /// </summary>
     public const string StreamSql = """
         (SELECT max(received_tli)::bigint AS timeline, (max(latest_end_lsn) - '0/0')::bigint AS upstream_end, max(conninfo) AS conninfo
-          FROM pg_stat_wal_receiver WHERE status = 'streaming' AND latest_end_lsn IS NOT NULL) stream
+          FROM pg_stat_wal_receiver WHERE status = 'streaming' AND latest_end_lsn IS NOT NULL
+            AND last_msg_send_time <> last_msg_receipt_time) stream
         """;
 
     /// <summary>
