@@ -50,6 +50,8 @@ bootstrap:
         # Writes wait so long for a silent standby. Patroni then goes on with the other one.
         wal_sender_timeout: 5s
         wal_receiver_timeout: 5s
+        # Between commits, PostgreSQL flushes whole pages. A standby's WAL then ends inside a record, and it can answer no read.
+        wal_writer_delay: 10s
         wal_retrieve_retry_interval: 200ms
         # The connections of a lost machine end after half a minute.
         tcp_keepalives_idle: 15
