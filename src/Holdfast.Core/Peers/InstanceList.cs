@@ -23,7 +23,7 @@ internal sealed class InstanceList(IEntryStore store)
     public static bool IsOutdated(InstanceRow row, long nowMs) => nowMs - row.NotedMs > OutdatedAfterMs;
 
     /// <summary>Returns the list with a current row of this instance, or null if it has one.</summary>
-    /// <param name="isFirst">True to drop the rows of earlier processes in this instance's place.</param>
+    /// <param name="isFirst">True to drop the rows of other processes in this instance's place. Earlier ones go anyway, as after a restore.</param>
     public static List<InstanceRow>? Renew(List<InstanceRow> rows, InstanceRow own, bool isFirst, long nowMs)
     {
         if (rows.Exists(row => row.Id == own.Id && Math.Abs(nowMs - row.NotedMs) < RenewAfterMs))
@@ -32,7 +32,7 @@ internal sealed class InstanceList(IEntryStore store)
         }
 
         var others = rows.Where(row => row.Id != own.Id && nowMs - row.NotedMs < ForgetAfterMs)
-            .Where(row => !isFirst || row.Place != own.Place)
+            .Where(row => row.Place != own.Place || !(isFirst || row.Started < own.Started))
             .OrderByDescending(row => row.NotedMs);
         return [own with { NotedMs = nowMs }, .. others.Take(MaxRows - 1)];
     }
