@@ -24,7 +24,7 @@ internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider 
                     await WriteAsync(Markers.WriteAnchor).ConfigureAwait(false);
                 }
 
-                if (hosts.Clocks.Warning is not null)
+                if (hosts.Clock is { PrimaryAheadMs: not 0, IsConfirmed: true })
                 {
                     await WriteAsync(() => Markers.WriteNote(hosts.Clock.PrimaryAheadMs, hosts.NowMs)).ConfigureAwait(false);
                 }
@@ -42,7 +42,7 @@ internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider 
                 {
                     await using NpgsqlBatch transaction = connection.Transaction(
                         primary.Guard(),
-                        Commands.Statement("SET LOCAL synchronous_commit = off"),
+                        Commands.Statement("SET LOCAL synchronous_commit = local"),
                         statement()
                     );
                     await transaction.ExecuteNonQueryAsync().ConfigureAwait(false);

@@ -143,6 +143,7 @@ internal sealed class Sweeper(
         return result;
 
         // A sweep that is lost is made again. So it waits for no standby, and holds no row meanwhile.
+        // It does flush its commit, because a flush in the background can leave the WAL of a standby ending inside a record.
         async Task SweepBatchAsync(NpgsqlConnection connection, Primary primary)
         {
             startsOver |= _progress.Server != primary.Answer.StartedAt;
@@ -151,7 +152,7 @@ internal sealed class Sweeper(
             DateTime oldReceipts = DateTimeOffset.FromUnixTimeMilliseconds(hosts.NowMs).UtcDateTime - s_receiptsKeptFor;
             await using NpgsqlBatch transaction = connection.Transaction(
                 primary.Guard(),
-                Statement("SET LOCAL synchronous_commit = off"),
+                Statement("SET LOCAL synchronous_commit = local"),
                 Statement(ReceiptsSql, Value(startsOver ? BatchReceipts : 0), Value(oldReceipts)),
                 Statement($"SELECT {UseIndexesSql}"),
                 Statement(s_entriesSql, Value(untilMs), Value(BatchRows), Value(historyMs), Value(progress.UntilMs)),

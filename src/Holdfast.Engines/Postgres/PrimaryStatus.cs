@@ -44,7 +44,7 @@ internal static class PrimaryStatus
         hosts.FirstOrDefault(host => host.State == HostState.Primary)?.Answer!.Replication is { Required: > 0 } copies
         && hosts.FirstOrDefault(host => host.Answer?.Replication.OwnName is { } name && !copies.Lists(name)) is { } standby
             ? $"{standby.Address} is an asynchronous standby. If it has received more than the standby that a failover promotes, reads wait "
-                + "until it is rewound. If this lasts with Patroni, run: patronictl -c /etc/patroni/config.yml edit-config "
+                + "until it is rewound. If this lasts, list it in synchronous_standby_names, or with Patroni run: patronictl -c /etc/patroni/config.yml edit-config "
                 + $"-s synchronous_node_count={hosts.Count - 1}"
             : null;
 
@@ -166,6 +166,15 @@ internal static class PrimaryStatus
         if (copies is { Candidates: null, Required: > 0 })
         {
             yield return new(StatisticsHidden, LosesWrites: false);
+        }
+
+        if (copies is { Candidates: null } && hosts.Count > 1)
+        {
+            yield return new(
+                "Holdfast cannot see which timeline a standby streams. An instance that does not reach a promoted host stays with the old "
+                    + "primary, and undoes logouts. Grant its user the role pg_read_all_stats.",
+                LosesWrites: false
+            );
         }
     }
 }

@@ -84,10 +84,15 @@ internal sealed class ClockWatch
             return null;
         }
 
-        string effect =
-            Time.PrimaryAheadMs == 0 ? "Sessions expire by the primary's clock."
-            : wrong.Length < Time.Deviations.Count ? "Sessions expire by the other clocks."
-            : $"Holdfast ignores this step for {StoreClock.LongestUnconfirmed.TotalMinutes} minutes, and then follows the primary's clock.";
+        string minutes = $"{StoreClock.LongestUnconfirmed.TotalMinutes} minutes";
+        string effect = (Time.PrimaryAheadMs, Time.IsConfirmed) switch
+        {
+            (0, true) => "Sessions expire by the primary's clock.",
+            (0, false) => $"Sessions follow this step. If it was a correction, this warning ends after {minutes}.",
+            (_, true) => "Sessions expire by the other clocks.",
+            (_, false) =>
+                $"Holdfast ignores this step for {minutes}. If the new time is right, a restart makes Holdfast follow it at once.",
+        };
         return $"{string.Join(' ', wrong)} {effect} Compare 'date -u' on all machines, and fix the time service of the wrong one.";
     }
 }

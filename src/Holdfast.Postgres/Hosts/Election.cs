@@ -75,7 +75,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
         {
             Answer = answer,
             StandbyName = answer.Replication.OwnName ?? _hosts[host].StandbyName,
-            ConfiguredName = answer.ConfiguredName,
+            ConfiguredName = answer.ConfiguredName ?? _hosts[host].ConfiguredName,
         };
         _knownAt[host] = askedAt;
         Saw(answer, now);

@@ -38,7 +38,7 @@ internal sealed class LostWrites(ILogger logger)
                 ? $"PostgreSQL has lost writes up to {sought.WrittenAt.UtcDateTime:u}, by a failover, a crash or a restore. Sessions that were "
                     + "logged out before then may be back."
             : wasRestored
-                ? $"Holdfast's tables were replaced at about {DateTimeOffset.FromUnixTimeMilliseconds(nowMs):u}, as by a restore. Sessions "
+                ? $"Holdfast's tables were replaced or emptied at about {DateTimeOffset.FromUnixTimeMilliseconds(nowMs):u}, as by a restore. Sessions "
                     + "that were logged out since its backup may be back."
             : null;
         if (loss is not null)

@@ -10,8 +10,8 @@ namespace Holdfast.Postgres.Hosts;
 internal sealed class StoreClock(double guessMs)
 {
     /// <summary>
-    /// If no clock confirms the time so far, it holds for so long. The only clock may have stepped, but this machine may also have
-    /// been suspended, and then its steady clock is the wrong one.
+    /// If all clocks are one, and that steps ahead, the time so far holds for so long. The step may be an error, but it may also be a
+    /// correction, or this machine was suspended.
     /// </summary>
     public static readonly TimeSpan LongestUnconfirmed = TimeSpan.FromMinutes(10);
 
@@ -26,11 +26,17 @@ internal sealed class StoreClock(double guessMs)
     /// <summary>Null while a clock agrees with the time.</summary>
     private TimeSpan? _unconfirmedSince;
 
+    /// <summary>The time before a step back that no other clock could judge, and when that happened.</summary>
+    private (ClockReading Time, TimeSpan At)? _beforeStepBack;
+
     /// <summary>How far <see cref="NowMs"/> can be from the time of other instances; 0 until the first vote.</summary>
     public long ErrorMs => (long)Math.Ceiling(Volatile.Read(ref _errorMs));
 
     /// <summary>How far the primary's clock is ahead. It is 0 unless the primary is outvoted.</summary>
     public long PrimaryAheadMs { get; private set; }
+
+    /// <summary>False while no clock agrees with the time, or just after the only clock has stepped back.</summary>
+    public bool IsConfirmed => _unconfirmedSince is null && _beforeStepBack is null;
 
     /// <summary>The voters of the last vote, and how far each is ahead. That is 0 for a clock that agrees with the time.</summary>
     public IReadOnlyList<(string Name, long AheadMs)> Deviations { get; private set; } = [];
@@ -42,24 +48,15 @@ internal sealed class StoreClock(double guessMs)
 
     /// <param name="hosts">The clocks of the hosts that answer, the primary's first.</param>
     /// <param name="own">The wall clock of this machine.</param>
-    /// <param name="notedAheadMs">How far the running instances take the primary's clock to be ahead; null if they have not said.</param>
+    /// <param name="notedAheadMs">How far another instance has found the primary's clock to be ahead; null if none has.</param>
     /// <param name="isComplete">False while a host has neither answered nor failed.</param>
     public void Vote(IReadOnlyList<ClockReading> hosts, ClockReading own, long? notedAheadMs, bool isComplete, TimeSpan now)
     {
         ClockReading primary = hosts[0];
-        double driftMs = (now - _votedAt).TotalMilliseconds * DatabaseClock.Drift;
-        (ClockReading? carried, double carriedErrorMs) = (_isSettled, notedAheadMs) switch
-        {
-            (true, _) when _unconfirmedSince is null || now - _unconfirmedSince < LongestUnconfirmed => (
-                new("", _offsetMs),
-                _errorMs + driftMs
-            ),
-            (false, { } aheadMs) => (new ClockReading("", primary.OffsetMs - aheadMs), 2.0 * primary.ErrorMs),
-            _ => (null, 0),
-        };
 
         // A host on this machine reads the same clock, which has only one vote.
         List<ClockReading> clocks = hosts.Any(host => host.IsLocal && host.AgreesWith(own)) ? [.. hosts] : [.. hosts, own];
+        (ClockReading? carried, double carriedErrorMs) = JoinNote(clocks, notedAheadMs) ?? Carry(clocks, now);
         List<ClockReading> voters = carried is null ? clocks : [.. clocks, carried];
 
         // Between two clocks that drift apart, the carried time would agree with both. So it stands only if no clock speaks for it.
@@ -74,9 +71,12 @@ internal sealed class StoreClock(double guessMs)
         Volatile.Write(ref _errorMs, errorMs);
         (PrimaryAheadMs, _votedAt) = ((long)(primary.OffsetMs - offsetMs), now);
         ClockReading result = new("", offsetMs);
+        ClockReading expected = _beforeStepBack?.Time ?? result;
         Deviations =
         [
-            .. hosts.Append(own).Select(one => (one.Name, one.AgreesWith(result) ? 0 : (long)(one.OffsetMs - offsetMs))),
+            .. hosts
+                .Append(own)
+                .Select(one => (one.Name, one.AgreesWith(expected) ? 0 : (long)(one.OffsetMs - expected.OffsetMs))),
         ];
         _isSettled |= isComplete;
         _unconfirmedSince = clocks.Exists(result.AgreesWith) ? null : _unconfirmedSince ?? now;
@@ -84,5 +84,35 @@ internal sealed class StoreClock(double guessMs)
         // Hosts that agree go first, because all instances see the same hosts. In a tie, the time does not jump, or the primary wins.
         (int, int, bool) Rank(ClockReading clock) =>
             (Math.Max(hosts.Count(clock.AgreesWith), 1), voters.Count(clock.AgreesWith), carried?.AgreesWith(clock) is true);
+    }
+
+    /// <summary>
+    /// Instances on different machines see different clocks, so one can have a tie where another has a majority. An instance that
+    /// would follow the primary therefore takes the time of one that has outvoted it, if one of its own voters confirms that time.
+    /// </summary>
+    private (ClockReading?, double ErrorMs)? JoinNote(List<ClockReading> clocks, long? notedAheadMs)
+    {
+        ClockReading primary = clocks[0];
+        ClockReading? noted = notedAheadMs is { } aheadMs ? new("", primary.OffsetMs - aheadMs) : null;
+        bool wouldFollowPrimary = !_isSettled || primary.AgreesWith(new("", _offsetMs));
+        return wouldFollowPrimary && noted is not null && clocks.Exists(noted.AgreesWith) ? (noted, 2.0 * primary.ErrorMs) : null;
+    }
+
+    /// <summary>Returns the time so far, or null if it has no vote.</summary>
+    private (ClockReading?, double ErrorMs) Carry(List<ClockReading> clocks, TimeSpan now)
+    {
+        ClockReading carried = new("", _offsetMs);
+        bool hasReturned = _beforeStepBack?.Time.AgreesWith(clocks[0]) is true;
+        _beforeStepBack = hasReturned || now - _beforeStepBack?.At >= LongestUnconfirmed ? null : _beforeStepBack;
+
+        // A time that is ahead of all clocks would end each key whose client names an absolute expiry.
+        bool hasSteppedBack = clocks.TrueForAll(clock => !clock.AgreesWith(carried) && clock.OffsetMs < carried.OffsetMs);
+        if (_isSettled && hasSteppedBack && clocks.Count == 1)
+        {
+            _beforeStepBack ??= (carried, now);
+        }
+
+        bool hasVote = _isSettled && !hasReturned && !hasSteppedBack && !(now - _unconfirmedSince >= LongestUnconfirmed);
+        return (hasVote ? carried : null, _errorMs + ((now - _votedAt).TotalMilliseconds * DatabaseClock.Drift));
     }
 }

@@ -34,8 +34,10 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
     /// <summary>Returns why reads would wait if the primary fell silent now, or null.</summary>
     public string? FindProblem() =>
         FindObstacle()
+        ?? FindHostOutOfOrder()
+        ?? (_doStandbysAnswer ? null : _last.Problem) // a missing grant also hides the names and the streams
         ?? FindOutsider(hosts.LastPrimary.Answer!)
-        ?? (_doStandbysAnswer ? FindIdleHost() : null)
+        ?? FindIdleStandby()
         ?? FindRehearsedProblem();
 
     /// <summary>Runs until the store closes.</summary>
@@ -82,22 +84,19 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
             (host.Answer?.StartedAt, host.Answer?.Timeline ?? host.Answer?.StreamedTimeline);
     }
 
-    /// <summary>A rehearsal can succeed with such a host, until the primary's next write.</summary>
-    private string? FindIdleHost() =>
-        hosts.HasPrimary
-            ? hosts
-                .Read()
-                .Select(host =>
-                    host switch
-                    {
-                        { State: HostState.Standby, Answer.Replication.Upstream: null } =>
-                            $"{host.Address} receives nothing from the primary. If its log says that WAL is missing, rebuild it",
-                        { IsInOrder: false } => $"{host.Address} {host.Describe()}",
-                        _ => null,
-                    }
-                )
-                .FirstOrDefault(problem => problem is not null)
+    private string? FindHostOutOfOrder() =>
+        FindBesidePrimary(host => !host.IsInOrder) is { } sick ? $"{sick.Address} {sick.Describe()}" : null;
+
+    /// <summary>A rehearsal can succeed with such a standby, but it is no copy of the next writes.</summary>
+    private string? FindIdleStandby() =>
+        FindBesidePrimary(host => host is { State: HostState.Standby, Answer.Replication.Upstream: null }) is { } idle
+            ? $"{idle.Address} receives nothing from the primary. If its log says that WAL is missing or that the timelines differ, "
+                + "rewind or rebuild it"
             : null;
+
+    /// <summary>Without a primary, no standby streams and one may be promoted. Only the rehearsal counts then.</summary>
+    private HostReport? FindBesidePrimary(Func<HostReport, bool> matches) =>
+        hosts.HasPrimary ? hosts.Read().FirstOrDefault(matches) : null;
 
     /// <summary>Takes the steps of the <see cref="StandbyReader"/>, and returns the first that fails or is late.</summary>
     private async Task<string?> RehearseAsync(CancellationToken late)

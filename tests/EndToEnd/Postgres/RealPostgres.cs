@@ -247,11 +247,8 @@ internal sealed class RealPostgres : IAsyncDisposable
         _server?.Dispose();
         string[] command = [.. Variables, Path.Combine(_programs, "postgres"), "-D", Data, "-p", $"{Port}"];
         _server = ServerUser.Start(_folder.Path, "env", command);
-        long began = TimeProvider.System.GetTimestamp();
-        await Eventually.TrueAsync(
-            () => _server.HasExited || IsReady() || TimeProvider.System.GetElapsedTime(began) > giveUpAfter,
-            "PostgreSQL"
-        );
+        Task enough = Task.Delay(giveUpAfter ?? Timeout.InfiniteTimeSpan, TimeProvider.System);
+        await Eventually.TrueAsync(() => _server.HasExited || IsReady() || enough.IsCompleted, "PostgreSQL");
         if (!_server.HasExited && !IsReady())
         {
             ProcessTree.Quit(_server.Id);

@@ -49,6 +49,7 @@ public sealed class RestoreTests : IAsyncLifetime
         "TRUNCATE holdfast_receipts, holdfast_entries",
         Traits = [TestRun.Trait, TestRun.Long]
     )]
+    [InlineData("--data-only --table=holdfast_entries", "TRUNCATE holdfast_entries", Traits = [TestRun.Trait, TestRun.Long])]
     public async Task A_restore_under_traffic_is_reported(string dumpOptions, string emptying)
     {
         await _server.RunAsync("pg_dump", [.. dumpOptions.Split(' '), "-f", "dump.sql", Url]);

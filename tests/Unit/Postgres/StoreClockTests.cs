@@ -63,6 +63,50 @@ public sealed class StoreClockTests
     }
 
     [Fact]
+    public void A_running_instance_with_a_tie_joins_one_that_has_outvoted_the_primary()
+    {
+        Vote([Step, 0], own: Step, localHost: 0);
+        Assert.Equal(Step, AheadSeconds);
+
+        Vote([Step, 0], own: Step, localHost: 0, noted: Step);
+        Vote([Step, 0], own: Step, localHost: 0);
+
+        Assert.Equal(0, AheadSeconds);
+    }
+
+    [Fact]
+    public void A_note_that_no_clock_confirms_is_ignored()
+    {
+        Vote([0], own: 0, localHost: 0, noted: Step);
+
+        Assert.Equal(0, AheadSeconds);
+    }
+
+    [Fact]
+    public void The_only_clock_is_followed_back_at_once_with_a_warning_and_so_is_its_return()
+    {
+        Vote([0], own: 0, localHost: 0);
+
+        Vote([-Step], own: -Step, localHost: 0);
+        Assert.Equal((-Step, -Step * 1000), (AheadSeconds, _clock.Deviations[0].AheadMs));
+
+        Vote([0], own: 0, localHost: 0);
+        Assert.Equal((0, 0), (AheadSeconds, _clock.Deviations[0].AheadMs));
+    }
+
+    [Fact]
+    public void The_warning_about_a_step_back_of_the_only_clock_ends_by_itself()
+    {
+        Vote([Step], own: Step, localHost: 0);
+        Vote([0], own: 0, localHost: 0);
+
+        _now += StoreClock.LongestUnconfirmed;
+        Vote([0], own: 0, localHost: 0);
+
+        Assert.Equal((0, 0, true), (AheadSeconds, _clock.Deviations[0].AheadMs, _clock.IsConfirmed));
+    }
+
+    [Fact]
     public void An_instance_that_was_suspended_follows_the_clocks_at_once()
     {
         Vote([0], own: 0);

@@ -53,13 +53,16 @@ internal sealed class RoutedInstance : IAsyncDisposable
         Store = new(_options, TimeProvider.System, NullLogger.Instance);
     }
 
-    /// <summary>Returns which of the keys exist, or null if the read has waited too long.</summary>
+    /// <summary>Returns which of the keys exist, or null if the read waits. A slow machine only makes a read count as waiting.</summary>
     public async Task<bool[]?> TryReadAsync(SessionKey[] keys)
     {
-        using CancellationTokenSource giveUp = new(s_readTimeout, TimeProvider.System);
+        using CancellationTokenSource giveUp = new();
+        var reading = ((IEntryStore)Store).ReadManyAsync(keys, static (_, _) => true, giveUp.Token).AsTask();
+        await Task.WhenAny(reading, Task.Delay(s_readTimeout, TimeProvider.System));
+        await giveUp.CancelAsync();
         try
         {
-            var read = await ((IEntryStore)Store).ReadManyAsync(keys, static (_, _) => true, giveUp.Token);
+            var read = await reading;
             return read.Result.Status == StoreStatus.Ok ? Array.ConvertAll(read.Entries, entry => entry is not null) : null;
         }
         catch (OperationCanceledException)

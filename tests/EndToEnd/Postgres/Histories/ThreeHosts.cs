@@ -196,11 +196,9 @@ internal sealed class ThreeHosts : IAsyncDisposable
                 Primary
             ]}'::integer AND pg_last_wal_replay_lsn() BETWEEN '{end}' AND latest_end_lsn)
             """;
-        var (began, hasCaughtUp) = (TimeProvider.System.GetTimestamp(), false);
+        var (enough, hasCaughtUp) = (Task.Delay(s_catchUpTime, TimeProvider.System), false);
         await Eventually.TrueAsync(
-            async () =>
-                (hasCaughtUp = await this[host].AskAsync(question) == "True")
-                || TimeProvider.System.GetElapsedTime(began) > s_catchUpTime,
+            async () => (hasCaughtUp = await this[host].AskAsync(question) == "True") || enough.IsCompleted,
             "the standby"
         );
         return hasCaughtUp;
