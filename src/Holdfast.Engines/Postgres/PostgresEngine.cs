@@ -74,7 +74,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
             Store.Hosts.Loss,
             clockWarning,
             Store.Vacuum.Warning,
-            Store.StandbyReads is null ? null : PrimaryStatus.FindAsynchronousStandby(Store.Hosts.Read()),
+            .. Store.StandbyReads is null ? [] : StandbyReadGaps.Find(Store.Hosts.Read()),
             standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}.",
         ];
         if ((clockWarning ?? standbyProblem) is not null && status.Health == StatusHealth.Healthy)

@@ -39,15 +39,6 @@ internal static class PrimaryStatus
         $"synchronous_standby_names lets {string.Join(", ", copies.OtherCandidates)} confirm commits. A logical subscriber or a backup "
         + "tool cannot replace the primary, so a failover can undo logouts. List only the standbys there, by name.";
 
-    /// <summary>Returns a warning if a standby that a manager would not promote can be ahead of those that it would; else null.</summary>
-    public static string? FindAsynchronousStandby(IReadOnlyList<HostReport> hosts) =>
-        hosts.FirstOrDefault(host => host.State == HostState.Primary)?.Answer!.Replication is { Required: > 0 } copies
-        && hosts.FirstOrDefault(host => host.Answer?.Replication.OwnName is { } name && !copies.Lists(name)) is { } standby
-            ? $"{standby.Address} is an asynchronous standby. If it has received more than the standby that a failover promotes, reads wait "
-                + "until it is rewound. If this lasts, list it in synchronous_standby_names, or with Patroni run: patronictl -c /etc/patroni/config.yml edit-config "
-                + $"-s synchronous_node_count={hosts.Count - 1}"
-            : null;
-
     private static string DescribeLoss(Replication copies)
     {
         const string Loss = "Losing the primary now would";

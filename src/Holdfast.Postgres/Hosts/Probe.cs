@@ -24,6 +24,9 @@ internal sealed class Probe(bool readsStandbys = false)
     private const string CommitsWaitSql =
         "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second')";
 
+    private const string CommitLevelIsGlobalSql =
+        "SELECT source IN ('configuration file', 'command line') FROM pg_settings WHERE name = 'synchronous_commit'";
+
     private const string StreamSql = $"SELECT conninfo, timeline FROM {StandbyTimelines.StreamSql}";
 
     /// <summary>A standby without an <c>application_name</c> takes its <c>cluster_name</c>.</summary>
@@ -115,6 +118,10 @@ internal sealed class Probe(bool readsStandbys = false)
             Replication = (receivers ?? copies) with
             {
                 CommitsWait = await AskAsync(connection, CommitsWaitSql, row => row.GetBoolean(0)).ConfigureAwait(false),
+                WaitsForReplay =
+                    readsStandbys
+                    && copies.CommitLevel == "remote_apply"
+                    && await AskAsync(connection, CommitLevelIsGlobalSql, row => row.GetBoolean(0)).ConfigureAwait(false),
             },
         };
         try

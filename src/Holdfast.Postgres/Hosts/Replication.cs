@@ -12,6 +12,9 @@ internal sealed partial record Replication
     /// <summary>The setting <c>synchronous_commit</c>, as it holds for Holdfast's user.</summary>
     public string CommitLevel { get; init; } = "on";
 
+    /// <summary>True if that is <c>remote_apply</c> for the whole server. A setting of a role would not reach connections that are open.</summary>
+    public bool WaitsForReplay { get; init; }
+
     /// <summary>The number of standbys that are connected, synchronous or not. Null if the server does not tell.</summary>
     public int? Connected { get; init; }
 

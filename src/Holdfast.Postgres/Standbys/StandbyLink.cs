@@ -46,9 +46,9 @@ internal sealed class StandbyLink(
         return (problem is null ? position : null, problem);
     }
 
-    /// <summary>Reads a batch as soon as the server has replayed all that it had at an earlier position. Returns why it could not, or null.</summary>
+    /// <summary>Reads a batch as soon as the server has replayed up to a position. Returns why it could not, or null.</summary>
     /// <remarks>Both happen on one connection, because a server that recovers from a crash goes back, and ends all connections first.</remarks>
-    public async Task<string?> ReadAsync(List<Read> batch, WalPosition earlier, TimeSpan replayTimeout)
+    public async Task<string?> ReadAsync(List<Read> batch, DateTimeOffset startedAt, long replayTarget, TimeSpan replayTimeout)
     {
         bool hasReplayed = false;
         return await RunAsync(ReplayAndReadAsync, stopping).ConfigureAwait(false)
@@ -60,7 +60,7 @@ internal sealed class StandbyLink(
         {
             long began = time.GetTimestamp();
             while (
-                await AskAsync(connection, link).ConfigureAwait(false) is { IsPrimary: false } now && now.Replayed < earlier.End
+                await AskAsync(connection, link).ConfigureAwait(false) is { IsPrimary: false } now && now.Replayed < replayTarget
             )
             {
                 if (time.GetElapsedTime(began) >= replayTimeout)
@@ -72,9 +72,7 @@ internal sealed class StandbyLink(
             }
 
             hasReplayed = true;
-            await statement
-                .RunAsync(connection, new(earlier.StartedAt, s_lockTimeout, link.IsDirect), batch)
-                .ConfigureAwait(false);
+            await statement.RunAsync(connection, new(startedAt, s_lockTimeout, link.IsDirect), batch).ConfigureAwait(false);
         }
     }
 

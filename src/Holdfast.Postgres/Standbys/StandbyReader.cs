@@ -9,7 +9,7 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMe
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>For the last host's answer, and for a replay. The WAL may end inside a record, and then only a new primary helps.</summary>
+    /// <summary>For the last host's answer, and for a replay. A replay may never reach its target, and then only a new primary helps.</summary>
     private static readonly TimeSpan s_stepTimeout = TimeSpan.FromMilliseconds(200);
 
     public long LastAnswerMs { get; private set; }
@@ -26,7 +26,7 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMe
             WalPosition?[] positions = await AskAllAsync(primary!).ConfigureAwait(false);
             if (
                 watch.Choose(positions, primary!) is { } host
-                && await TryAnswerAsync(waiting, positions, host, primaryHost).ConfigureAwait(false)
+                && await TryAnswerAsync(waiting, positions, host, (primaryHost, primary!)).ConfigureAwait(false)
             )
             {
                 return;
@@ -60,19 +60,21 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMe
         WalPosition?[] Answers() => Array.ConvertAll(questions, ResultOf);
     }
 
-    private async Task<bool> TryAnswerAsync(List<Read> batch, WalPosition?[] positions, int chosen, int primaryHost)
+    private async Task<bool> TryAnswerAsync(
+        List<Read> batch,
+        WalPosition?[] positions,
+        int chosen,
+        (int Host, HostAnswer Answer) primary
+    )
     {
         // An entry that every standby shows survives any promotion.
         Task<Snapshot[]?>[] others =
         [
             .. from host in Enumerable.Range(0, positions.Length)
-            where host != chosen && host != primaryHost
-            select TryReadAsync(batch, watch.Links[host], positions[host], withValues: false),
+            where host != chosen && host != primary.Host
+            select TryReadAsync(batch, host, positions, primary.Answer, withValues: false),
         ];
-        if (
-            await TryReadAsync(batch, watch.Links[chosen], positions[chosen], withValues: true).ConfigureAwait(false)
-            is not { } found
-        )
+        if (await TryReadAsync(batch, chosen, positions, primary.Answer, withValues: true).ConfigureAwait(false) is not { } found)
         {
             return false;
         }
@@ -103,10 +105,19 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMe
     }
 
     /// <summary>Reads into copies of the requests, because the primary may answer them at the same time.</summary>
-    private static async Task<Snapshot[]?> TryReadAsync(List<Read> batch, StandbyLink link, WalPosition? server, bool withValues)
+    private async Task<Snapshot[]?> TryReadAsync(
+        List<Read> batch,
+        int host,
+        WalPosition?[] positions,
+        HostAnswer primary,
+        bool withValues
+    )
     {
         List<Read> copies = batch.ConvertAll(read => read.Copy(withValues));
-        if (server is null || await link.ReadAsync(copies, server, s_stepTimeout).ConfigureAwait(false) is not null)
+        if (
+            positions[host] is null
+            || await watch.ReadAsync(host, copies, positions, primary, s_stepTimeout).ConfigureAwait(false) is not null
+        )
         {
             return null;
         }

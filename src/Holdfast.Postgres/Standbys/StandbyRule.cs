@@ -49,7 +49,7 @@ internal static class StandbyRule
         };
     }
 
-    /// <summary>Returns the host that may serve a read, or null. A standby must first replay up to its <see cref="WalPosition.End"/>.</summary>
+    /// <summary>Returns the host that may serve a read, or null. A standby must first reach its <see cref="FindReplayTarget"/>.</summary>
     /// <param name="positions">Of each host, asked for after the read began; null without an answer.</param>
     /// <param name="primary">The last answer of the last primary.</param>
     /// <param name="hasOutsider">Whether <see cref="FindOutsider"/> objects. Then only a primary with its own standbys can serve.</param>
@@ -70,6 +70,14 @@ internal static class StandbyRule
             return isKnown && server.NewestTimeline >= primary.Timeline && covered >= positions.Length - 2;
         }
     }
+
+    /// <summary>Returns how far the chosen server must have replayed to show every acknowledged write.</summary>
+    /// <remarks>
+    /// Its WAL can end inside a record, and it then never replays up to that end. Nothing tells that state from a replay that is slow. But
+    /// if commits wait for a standby's replay, then what no standby has replayed was not acknowledged.
+    /// </remarks>
+    public static long FindReplayTarget(WalPosition chosen, WalPosition?[] positions, HostAnswer primary) =>
+        primary.Replication.WaitsForReplay ? Math.Min(chosen.End, positions.Max(one => one?.Replayed ?? 0)) : chosen.End;
 
     /// <summary>True if the server's <see cref="WalPosition.End"/> lies on its followed timeline, and lacks nothing that was confirmed.</summary>
     private static bool HasCertainWal(WalPosition server, HostAnswer primary) =>

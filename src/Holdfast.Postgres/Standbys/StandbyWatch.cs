@@ -31,6 +31,20 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
     public int? Choose(WalPosition?[] positions, HostAnswer primary) =>
         StandbyRule.Choose(positions, primary, hasOutsider: FindOutsider(primary) is not null);
 
+    /// <summary>Reads a batch on a host that has told its position, once it has replayed enough. Returns why it could not, or null.</summary>
+    public Task<string?> ReadAsync(
+        int host,
+        List<Read> batch,
+        WalPosition?[] positions,
+        HostAnswer primary,
+        TimeSpan replayTimeout
+    )
+    {
+        WalPosition server = positions[host]!;
+        return links[host]
+            .ReadAsync(batch, server.StartedAt, StandbyRule.FindReplayTarget(server, positions, primary), replayTimeout);
+    }
+
     /// <summary>Returns why reads would wait if the primary fell silent now, or null.</summary>
     public string? FindProblem() =>
         FindObstacle()
@@ -119,8 +133,7 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
 
         return standbys.Select(host => FindFlaw(links[host], positions[host]!, primary)).FirstOrDefault(flaw => flaw is not null)
             ?? (Choose(positions, primary) is null ? "no standby is certain to have all acknowledged writes" : null)
-            ?? await RunEachAsync(host => links[host].ReadAsync([createRead()], positions[host]!, s_readTime))
-                .ConfigureAwait(false);
+            ?? await RunEachAsync(host => ReadAsync(host, [createRead()], positions, primary, s_readTime)).ConfigureAwait(false);
 
         async Task<string?> RunEachAsync(Func<int, Task<string?>> step)
         {

@@ -84,6 +84,17 @@ public sealed class StandbyRuleTests
         Assert.Null(Choose(promoted, Standby(2, 12)));
     }
 
+    [Theory]
+    [InlineData(false, 16)]
+    [InlineData(true, 12)]
+    public void If_commits_wait_for_a_replay_a_read_needs_only_what_some_standby_has_replayed(bool waitsForReplay, long target)
+    {
+        WalPosition?[] positions = [null, Standby(1, 16) with { Replayed = 10 }, Standby(1, 12)];
+        var primary = s_primary with { Replication = s_primary.Replication with { WaitsForReplay = waitsForReplay } };
+
+        Assert.Equal(target, StandbyRule.FindReplayTarget(positions[1]!, positions, primary));
+    }
+
     [Fact]
     public void While_an_outsider_can_confirm_commits_only_a_primary_with_its_follower_serves()
     {

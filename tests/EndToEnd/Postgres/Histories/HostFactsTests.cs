@@ -1,4 +1,5 @@
 using Holdfast.Postgres.Hosts;
+using Npgsql;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres.Histories;
@@ -147,6 +148,42 @@ public sealed class HostFactsTests : IAsyncLifetime
 
         await UntilProblemAsync(instance, "has not caught up");
         Assert.Null(await _users.IsShownByAsync(instance));
+    }
+
+    [Fact]
+    public async Task With_remote_apply_reads_go_on_although_the_wal_of_both_standbys_ends_inside_a_record()
+    {
+        await _hosts[0].AskAsync("ALTER SYSTEM SET synchronous_commit = remote_apply");
+        await _hosts[0].AskAsync("SELECT pg_reload_conf()");
+        await using var instance = await StartReadyAsync();
+        await Eventually.TrueAsync(() => instance.Store.Hosts.Replication is { WaitsForReplay: true }, "the setting");
+        instance.CutOnly(0);
+        await _users.TakeTurnAsync();
+
+        // The WAL writer flushes the whole pages of this record. Any commit would flush the rest.
+        await using var open = await _hosts[0].BeginAsync("SELECT");
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                _hosts[0].Wake();
+                await using NpgsqlCommand write = new("SELECT pg_logical_emit_message(false, '', repeat('x', 20000))", open);
+                await write.ExecuteNonQueryAsync();
+                await Task.Delay(TimeSpan.FromSeconds(0.5), TimeProvider.System);
+                _hosts[0].Freeze();
+                return await IsTornAsync(1) && await IsTornAsync(2);
+            },
+            "WAL that ends inside a record"
+        );
+
+        await _users.UntilShownByAsync(instance);
+        Assert.True(await IsTornAsync(1));
+        _hosts[0].Wake();
+
+        async Task<bool> IsTornAsync(int standby) =>
+            await _hosts[standby]
+                .AskAsync(
+                    "SELECT (pg_last_wal_receive_lsn() - '0/0') % 8192 = 0 AND pg_last_wal_replay_lsn() < pg_last_wal_receive_lsn()"
+                ) == "True";
     }
 
     [Theory]

@@ -14,13 +14,16 @@ public sealed class RandomHistoryTests
     private int _wrongReads;
 
     [Theory]
-    [InlineData("Debian's")]
-    [InlineData("the newest")]
-    public async Task No_read_shows_an_acknowledged_logout_or_misses_an_acknowledged_login(string version)
+    [InlineData("Debian's", "on")]
+    [InlineData("the newest", "remote_apply")]
+    public async Task No_read_shows_an_acknowledged_logout_or_misses_an_acknowledged_login(string version, string commitLevel)
     {
         var isNewest = version == "the newest";
         Random random = new(TestRun.Seed + (isNewest ? 1_000_000 : 0));
-        await using var hosts = await StartAsync(isNewest ? RealPostgres.StartNewestAsync : RealPostgres.StartPrimaryAsync);
+        await using var hosts = await StartAsync(
+            isNewest ? RealPostgres.StartNewestAsync : RealPostgres.StartPrimaryAsync,
+            commitLevel
+        );
         await using UserLedger users = new(hosts);
         await users.TakeTurnAsync();
         await using RoutedInstance steady = new(hosts);

@@ -34,7 +34,7 @@ internal sealed class ThreeHosts : IAsyncDisposable
 
     public int Primary => Array.IndexOf(_roles, Role.Primary);
 
-    public static async Task<ThreeHosts> StartAsync(Func<Task<RealPostgres>> startPrimary)
+    public static async Task<ThreeHosts> StartAsync(Func<Task<RealPostgres>> startPrimary, string commitLevel = "on")
     {
         ThreeHosts hosts = new();
         var first = await startPrimary();
@@ -42,7 +42,7 @@ internal sealed class ThreeHosts : IAsyncDisposable
         await first.AskAsync("GRANT pg_monitor TO holdfast");
         await File.AppendAllTextAsync(
             Path.Combine(first.Data, "postgresql.conf"),
-            "\nwal_log_hints = on\nsynchronous_standby_names = 'ANY 1 (db0, db1, db2)'\n"
+            $"\nwal_log_hints = on\nsynchronous_commit = {commitLevel}\nsynchronous_standby_names = 'ANY 1 (db0, db1, db2)'\n"
         );
         await first.RestartWithAsync("cluster_name = 'db0'");
         hosts._servers.Add(await first.AddStandbyAsync("db1"));

@@ -44,14 +44,14 @@ bootstrap:
     postgresql:
       use_pg_rewind: true
       parameters:
+        # A standby shows a write before it is acknowledged, so a standby read need not wait for WAL that ends inside a record.
+        synchronous_commit: remote_apply
         wal_keep_size: 1GB
         # A machine that stays away must not fill the primary's disk.
         max_slot_wal_keep_size: 8GB
         # Writes wait so long for a silent standby. Patroni then goes on with the other one.
         wal_sender_timeout: 5s
         wal_receiver_timeout: 5s
-        # Between commits, PostgreSQL flushes whole pages. A standby's WAL then ends inside a record, and it can answer no read.
-        wal_writer_delay: 10s
         wal_retrieve_retry_interval: 200ms
         # The connections of a lost machine end after half a minute.
         tcp_keepalives_idle: 15
