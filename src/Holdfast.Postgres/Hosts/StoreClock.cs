@@ -87,8 +87,8 @@ internal sealed class StoreClock(double guessMs)
     }
 
     /// <summary>
-    /// Instances on different machines see different clocks, so one can have a tie where another has a majority. An instance that
-    /// would follow the primary therefore takes the time of one that has outvoted it, if one of its own voters confirms that time.
+    /// Instances on different machines see different clocks, so one can have a tie where another has a majority. So the other
+    /// instance's note takes the place of the time so far, if a clock that this instance sees confirms the note.
     /// </summary>
     private (ClockReading?, double ErrorMs)? JoinNote(List<ClockReading> clocks, long? notedAheadMs)
     {

@@ -4,8 +4,8 @@ namespace Holdfast.Postgres.Standbys;
 
 /// <summary>Decides which server has every acknowledged write, if one host does not answer. It does no I/O.</summary>
 /// <remarks>
-/// Such a write is on the disks of two listed hosts. So a server has them all if it certainly has whatever the other hosts have
-/// confirmed, with the exception of one host. That exception may be silent, or in any state that is not certain.
+/// Such a write is on the disks of two listed hosts, so the rule can ignore one host, which may be silent or in an uncertain state.
+/// A server has all writes if it certainly has everything that each remaining host has confirmed.
 /// </remarks>
 internal static class StandbyRule
 {
