@@ -127,6 +127,9 @@ internal abstract class Platform
         return Resolve(full) ?? full;
     }
 
+    /// <summary>The file that leads to a process's own terminal. Null if the system has none.</summary>
+    public virtual string? TerminalDevice => null;
+
     /// <summary>The absolute path that the system reaches, which follows each link before a <c>..</c>. Null if nothing is there.</summary>
     public string? FollowLinks(string path) => Resolve(path);
 

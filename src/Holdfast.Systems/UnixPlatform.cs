@@ -156,6 +156,8 @@ internal abstract partial class UnixPlatform : Platform
             : null;
     }
 
+    public override string TerminalDevice => "/dev/tty";
+
     public override string[] FindPaths(string folder, string pattern) =>
         Glob.Find(
             Path.Combine(
