@@ -85,7 +85,8 @@ public sealed class RandomHistoryTests
             ("is rebuilt from the other standby", 1, standbys.Length == 2 ? standbys : [], host =>
                 hosts.RebuildAsync(host, standbys.Sum() - host)
             ),
-            ("restarts", 2, [0, 1, 2], hosts.RestartAsync),
+            // A stray standby that has fetched the primary's history refuses to start.
+            ("restarts", 2, [.. standbys, .. hosts.With(Role.Primary, Role.StrayPrimary)], hosts.RestartAsync),
         ];
         var possible = events.Where(one => one.Hosts.Length > 0).SelectMany(one => Enumerable.Repeat(one, one.Weight)).ToList();
         var (what, _, candidates, happen) = possible[random.Next(possible.Count)];

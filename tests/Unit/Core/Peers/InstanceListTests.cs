@@ -25,6 +25,15 @@ public sealed class InstanceListTests
     }
 
     [Fact]
+    public void A_running_process_drops_a_predecessor_that_a_restore_has_brought_back_but_not_a_successor()
+    {
+        var own = Row("own", "a") with { Started = DateTimeOffset.UnixEpoch };
+        List<InstanceRow> rows = [Row("earlier", "a"), Row("later", "a") with { Started = own.Started.AddDays(1) }];
+
+        Assert.Equal(["own", "later"], InstanceList.Renew(rows, own, isFirst: false, Now)!.Select(row => row.Id));
+    }
+
+    [Fact]
     public void The_list_has_a_limit_and_keeps_the_rows_that_were_renewed_last()
     {
         List<InstanceRow> rows = [.. Enumerable.Range(0, 300).Reverse().Select(age => Row($"{age}", $"{age}", age))];
