@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Holdfast.Cql;
 
@@ -20,6 +21,7 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
         );
         string? mode = await ReadSettingAsync("storage_compatibility_mode");
         string? window = await ReadSettingAsync("max_hint_window") ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
+        string? diskWarning = await ReadSettingAsync(DiskGuardrail.Setting);
 
         long began = time.GetTimestamp();
         while ((cluster.ClockOffset is null || cluster.Topology is null) && time.GetElapsedTime(began) < s_clockPatience)
@@ -43,6 +45,9 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
         )
         {
             UnknownStrategy = cluster.Topology?.UnknownStrategy,
+            DiskWarnPercentage = int.TryParse(diskWarning, CultureInfo.InvariantCulture, out int percentage)
+                ? percentage
+                : earlier?.DiskWarnPercentage,
         };
 
         async Task<string?> ReadSettingAsync(string name) =>

@@ -17,6 +17,7 @@ internal enum Check
     Clock,
     Repair,
     Deletes,
+    Disks,
 }
 
 /// <param name="Check">The check that found it.</param>
@@ -46,6 +47,9 @@ internal sealed record ClusterFacts(
     /// <inheritdoc cref="ClusterTopology.UnknownStrategy"/>
     public string? UnknownStrategy { get; init; }
 
+    /// <summary>The setting <see cref="DiskGuardrail.Setting"/> of the node that was asked.</summary>
+    public int? DiskWarnPercentage { get; init; }
+
     /// <summary>True if the keyspace or the table is missing.</summary>
     public bool LacksSchema => (Replication is null && UnknownStrategy is null) || TableExists == false;
 
@@ -67,7 +71,7 @@ internal static class StartupChecks
     public static IEnumerable<Finding> Judge(ClusterFacts facts, CassandraStoreOptions options, DateTimeOffset now) =>
     [
         .. JudgeSchema(facts, options), .. JudgeLife(facts, options), .. JudgeExpiry(facts, options, now),
-        .. ClockCheck.Judge(facts.Clocks), .. JudgeAbsences(facts, options), .. ListNotRun(facts),
+        .. ClockCheck.Judge(facts.Clocks), .. JudgeAbsences(facts, options), .. ListNotRun(facts), .. DiskGuardrail.Judge(facts),
     ];
 
     /// <summary>Reads a duration of Cassandra, such as 3h, 180m or 10800000ms. Without a unit, it is in milliseconds.</summary>

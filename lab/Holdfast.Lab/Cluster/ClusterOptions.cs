@@ -36,6 +36,9 @@ internal sealed record ClusterOptions
 
     public ServerProfile Profile { get; init; } = ServerProfile.Cassandra40;
 
+    /// <summary>What system_views.settings says of the disk guardrail; null for no such row. It is on, because the lab can send its warning.</summary>
+    public int? DiskWarnPercentage { get; init; } = 70;
+
     public MembershipTimings Membership { get; init; } = new();
 
     public RequestTimeouts Timeouts { get; init; } = new();

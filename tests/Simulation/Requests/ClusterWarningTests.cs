@@ -97,6 +97,19 @@ public sealed class ClusterWarningTests
         Assert.Equal(1, Count(site, "another data centre has been away"));
     }
 
+    [Theory]
+    [InlineData(-1, "Disks: Cassandra's disk guardrail is off")]
+    [InlineData(null, "Disks: Cassandra 4.0.11 has no disk guardrail")]
+    public void A_cluster_that_would_not_warn_of_a_full_disk_is_a_warning_that_degrades_nothing(int? percentage, string text)
+    {
+        using RequestSite site = new(store: s_short, diskWarnPercentage: percentage);
+
+        ClusterWarning warning = Assert.Single(site.Store!.Warnings);
+
+        Assert.StartsWith(text, warning.Text, StringComparison.Ordinal);
+        Assert.Equal((false, 1), (warning.LosesWrites, Count(site, text)));
+    }
+
     private static int Count(RequestSite site, string text) =>
         site.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
 }

@@ -27,11 +27,15 @@ internal sealed class RequestSite : IDisposable
     public RequestSite(
         int nodes = 3, Func<CqlClusterOptions, CqlClusterOptions>? set = null,
         CassandraStoreOptions? store = null, Statements? statements = null, IMeterFactory? meters = null, int seed = 20_230_124,
-        bool hasRemote = true)
+        bool hasRemote = true, int? diskWarnPercentage = 70)
     {
         _meters = meters;
         _statements = statements ?? new Statements();
-        Lab = new SimulatedLab((ulong)seed, new ClusterOptions { Datacenters = hasRemote ? [new("eqiad", nodes), new("codfw", 3)] : [new("eqiad", nodes)] });
+        Lab = new SimulatedLab((ulong)seed, new ClusterOptions
+        {
+            Datacenters = hasRemote ? [new("eqiad", nodes), new("codfw", 3)] : [new("eqiad", nodes)],
+            DiskWarnPercentage = diskWarnPercentage,
+        });
         _log = new SimulationLog(Lab.Scheduler);
         ClientTime = new JumpingTime(Lab.Time);
         Schema.Create(Lab, hasRemote);

@@ -11,7 +11,10 @@ public sealed class StartupChecksTests
     private static readonly DateTimeOffset s_now = new(2026, 11, 23, 12, 0, 0, TimeSpan.Zero);
 
     private static readonly ClusterFacts s_sound = new(
-        "eqiad", Network(("eqiad", 3), ("codfw", 3)), 864_000, TableExists: true, "4.1.3", TimeSpan.FromDays(2), CompatibilityMode: null, [Clock(2)]);
+        "eqiad", Network(("eqiad", 3), ("codfw", 3)), 864_000, TableExists: true, "4.1.3", TimeSpan.FromDays(2), CompatibilityMode: null, [Clock(2)])
+    {
+        DiskWarnPercentage = 70,
+    };
 
     [Fact]
     public void A_sound_cluster_gives_nothing_to_say() => Assert.Empty(Judge(s_sound));
@@ -24,6 +27,22 @@ public sealed class StartupChecksTests
 
         Assert.Equal([Check.Tombstones, Check.Hints, Check.Clock], findings.Select(finding => finding.Check));
         Assert.All(findings, finding => Assert.StartsWith("this check did not run: ", finding.Text, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("4.1.7", -1, "guardrail is off")]
+    [InlineData("5.0.1", 0, "guardrail is off")]
+    [InlineData("4.0.14", null, "4.0.14 has no disk guardrail")]
+    [InlineData("4.1.7", null, "this check did not run")]
+    [InlineData("3.0.8", null, "this check did not run")]
+    [InlineData(null, null, "this check did not run")]
+    public void A_disk_guardrail_that_is_off_or_unknown_is_told_with_its_setting(string? version, int? percentage, string says)
+    {
+        Finding finding = Assert.Single(Judge(s_sound with { OldestVersion = version, DiskWarnPercentage = percentage }));
+
+        Assert.Equal(Check.Disks, finding.Check);
+        Assert.Contains(says, finding.Text, StringComparison.Ordinal);
+        Assert.Contains("data_disk_usage_percentage_warn_threshold", finding.Text, StringComparison.Ordinal);
     }
 
     [Theory]

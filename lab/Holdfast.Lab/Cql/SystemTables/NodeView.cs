@@ -55,4 +55,8 @@ internal sealed record NodeView(
     int GossipGeneration,
     bool IsBootstrapped,
     IReadOnlyList<ClientIdentity> Clients,
-    TimeSpan HintWindow);
+    TimeSpan HintWindow)
+{
+    /// <summary>The threshold of the disk guardrail; null if the node has no such setting.</summary>
+    public int? DiskWarnPercentage { get; init; }
+}

@@ -94,7 +94,8 @@ internal static class SystemTableRows
         new[]
         {
             ("cluster_name", view.ClusterName),
+            ("data_disk_usage_percentage_warn_threshold", view.DiskWarnPercentage?.ToString(CultureInfo.InvariantCulture) ?? ""),
             ("max_hint_window_in_ms", view.HintWindow.TotalMilliseconds.ToString(CultureInfo.InvariantCulture)),
             ("partitioner", Murmur3Partitioner.Name),
-        }.Select(s => new SystemRow(("name", CqlValue.Text(s.Item1)), ("value", CqlValue.Text(s.Item2))));
+        }.Where(s => s.Item2.Length > 0).Select(s => new SystemRow(("name", CqlValue.Text(s.Item1)), ("value", CqlValue.Text(s.Item2))));
 }
