@@ -18,6 +18,12 @@ scrape_configs:
   - job_name: holdfast-proxy
     file_sd_configs:
       - files: [targets/holdfast-proxy.yml]
+  # The disks of the database's hosts. They fill over days, so these scrapes are few, and take only the file systems.
+  - job_name: holdfast-node
+    scrape_interval: 1m
+    params: { "collect[]": [filesystem] }
+    file_sd_configs:
+      - files: [targets/holdfast-node.yml]
 
 alerting:
   alertmanagers:

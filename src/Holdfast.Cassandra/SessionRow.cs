@@ -30,6 +30,12 @@ internal sealed class CassandraSessionValue(CqlRows rows) : SessionValue
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(Rows.Column(0));
 
+    internal override bool TryPeek(out ReadOnlySpan<byte> value)
+    {
+        value = Rows.Column(0);
+        return true;
+    }
+
     protected override void Dispose(bool disposing)
     {
         _rows?.Dispose();

@@ -52,6 +52,12 @@ internal sealed class StoredSessionValue : SessionValue
 
     public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(ToMemory().Span);
 
+    internal override bool TryPeek(out ReadOnlySpan<byte> value)
+    {
+        value = ToMemory().Span;
+        return true;
+    }
+
     protected override void Dispose(bool disposing)
     {
         if (_value is not null)

@@ -22,5 +22,11 @@ internal sealed class BytesValue(EntryKind kind, ReadOnlyMemory<byte> bytes, lon
 
     public override ReadOnlyMemory<byte> ToMemory() => bytes;
 
+    internal override bool TryPeek(out ReadOnlySpan<byte> value)
+    {
+        value = ToMemory().Span;
+        return true;
+    }
+
     protected override void Dispose(bool disposing) { }
 }

@@ -136,6 +136,13 @@ public abstract class SessionValue : IDisposable
         return copy.WrittenMemory;
     }
 
+    /// <summary>The bytes where they already are, until the value is disposed. False if only a copy could give them.</summary>
+    internal virtual bool TryPeek(out ReadOnlySpan<byte> value)
+    {
+        value = default;
+        return false;
+    }
+
     /// <summary>Copies the value into new memory.</summary>
     public ReadOnlySpan<byte> Copy()
     {

@@ -92,6 +92,9 @@ monitoring:
   labels: {}
   # Alerts add up the instances of one job, so a second release needs another name. The job of proxies is this name with '-proxy'.
   job: holdfast
+  # The labels of the node_exporter targets on the hosts of PostgreSQL or Cassandra, such as 'job="node", cluster="sessions"'.
+  # The forecast for their disks needs them. If empty: the job with '-node' after its name.
+  nodeExporters: ""
   # Alerts link to these.
   docsUrl: https://holdfast.example/docs
   grafanaUrl: https://grafana.example

@@ -68,5 +68,11 @@ internal sealed class AtomicValue(AtomicRow row, long nowMs) : SessionValue
 
     public override ReadOnlyMemory<byte> ToMemory() => row.Value;
 
+    internal override bool TryPeek(out ReadOnlySpan<byte> value)
+    {
+        value = row.Value;
+        return true;
+    }
+
     protected override void Dispose(bool disposing) { }
 }

@@ -1,3 +1,4 @@
+using Holdfast.Telemetry.Prefixes;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Telemetry;
@@ -8,6 +9,9 @@ internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount>
 {
     /// <summary>They cover only the last minute. A server of an older version sends none.</summary>
     public WriterReport? Writers { get; init; }
+
+    /// <inheritdoc cref="Writers"/>
+    public PrefixReport? Prefixes { get; init; }
 
     /// <summary>The Redis commands by name. <see cref="Requests"/> has them too, as the HTTP requests that would do the same.</summary>
     public IReadOnlyList<CommandCount>? Commands { get; init; }

@@ -12,10 +12,19 @@ internal sealed class KeySlot(SessionKey key)
     /// <summary>Whether the value of the basis has not been given back to the store.</summary>
     private bool _holdsValue;
 
+    /// <summary>The number of the last command that has used it.</summary>
+    private int _lastCommand = -1;
+
     public SessionKey Key => key;
 
     /// <summary>The client of the last command that has named it. A batch can have commands of several.</summary>
     public IRequester Requester { get; set; } = null!;
+
+    /// <summary>How many commands have used it. A script or a queue of commands is one.</summary>
+    public int Requests { get; set; }
+
+    /// <summary>Whether the value of the basis stays with the caller, who keeps it until the work has ended.</summary>
+    public bool IsBorrowed { get; private set; }
 
     /// <summary>Whether the store was asked.</summary>
     public bool IsRead { get; private set; }
@@ -172,7 +181,14 @@ internal sealed class KeySlot(SessionKey key)
     }
 
     /// <summary>Takes an answer whose value stays with the caller.</summary>
-    public void Borrow(Entry? entry) => (IsRead, Basis, ExpiresAtMs) = (true, entry, entry?.EndsAtMs ?? 0);
+    public void Borrow(Entry? entry) => (IsRead, IsBorrowed, Basis, ExpiresAtMs) = (true, true, entry, entry?.EndsAtMs ?? 0);
+
+    /// <param name="command">Its number within the transaction.</param>
+    public void NoteUseBy(int command)
+    {
+        Requests += command == _lastCommand ? 0 : 1;
+        _lastCommand = command;
+    }
 
     /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
     public Change ToChange(bool hasConditions)

@@ -11,6 +11,7 @@ using Holdfast.Pages;
 using Holdfast.Pages.Repair;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Prefixes;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 using Holdfast.Transactions.Logouts;
@@ -73,6 +74,8 @@ internal sealed class SessionService(
     public Refusals Refusals { get; } = new(meters, time, logger);
 
     public RecentWriters Writers { get; } = new(time);
+
+    public PrefixCounts Prefixes { get; } = PrefixMetrics.Register(meters, new(options.SessionKeys.Prefixes, time));
 
     public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
 

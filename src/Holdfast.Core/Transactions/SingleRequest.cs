@@ -140,6 +140,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
             Transaction.NoteTtl(key);
             slot.Dependency = Dependency.Value; // another renewal is no conflict
+            slot.Requests = 0; // the read has counted this request
             return default;
         }
     }

@@ -93,6 +93,7 @@ internal sealed partial class Transaction
     public ValueTask<StorageError?> AnnounceAsync()
     {
         Notes.NoteServed(_slots.All, _commit?.UnsentRecords);
+        PrefixNotes.NoteServed(service.Prefixes, _slots.All, NowMs);
         return _outbox?.SendAsync() ?? default;
     }
 

@@ -112,7 +112,7 @@ internal sealed partial class Transaction
             return;
         }
 
-        var slot = SlotOf(key);
+        var slot = FindOrAddSlot(key);
         if (slot.Lacks(reads) && reads > slot.Expected)
         {
             if (slot.Expected == Reads.Nothing)

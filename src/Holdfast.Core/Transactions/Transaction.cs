@@ -29,6 +29,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private long _writtenBytes;
     private long _replyBytes;
     private long _reserved;
+    private int _command;
     private CommandEffect _effect;
     private Operation _doneBefore;
     private Deletion? _deletion;
@@ -80,6 +81,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         var effect = _effect;
         (_doneBefore, _effect, _deletion) = (Done, default, null);
+        _command++;
         return effect;
     }
 
@@ -218,7 +220,15 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
 
+    /// <summary>The slot of a key that the running command uses.</summary>
     public KeySlot SlotOf(SessionKey key)
+    {
+        var slot = FindOrAddSlot(key);
+        slot.NoteUseBy(_command);
+        return slot;
+    }
+
+    private KeySlot FindOrAddSlot(SessionKey key)
     {
         if (_slots.Find(key) is not { } slot)
         {

@@ -23,9 +23,13 @@ internal static class TopCommand
         Option<bool> json = new("--json")
         {
             Description =
-                "Prints the counters since the start of the server and the writers of the last minute as JSON, and exits.",
+                "Prints the counters since the start of the server and the prefixes and writers of the last minute as JSON, and exits.",
         };
-        Command top = new("top", "Shows Redis commands and HTTP requests by their result, and who writes most.") { once, json };
+        Command top = new("top", "Shows Redis commands and HTTP requests by result and key prefix, and who writes most.")
+        {
+            once,
+            json,
+        };
         return AdminListener.Attach(terminal, top, changes: false, async (listener, parsed, cancellation) =>
         {
             try
@@ -78,9 +82,9 @@ internal static class TopCommand
             cancellation
         );
 
-    /// <param name="height">The lines of the window. The writers get those that the rates leave.</param>
+    /// <param name="height">The lines of the window. The prefixes and the writers get those that the rates leave.</param>
     private static Rows View(RequestReport? before, RequestReport after, int height) =>
-        new([Rates(before, after, height), .. WriterTable.Of(after.Writers)]);
+        new([Rates(before, after, height), .. PrefixTable.Of(after.Prefixes), .. WriterTable.Of(after.Writers)]);
 
     /// <summary>Shows the rates between two reports. Without the first report, or after a restart, shows the rates since the start.</summary>
     /// <param name="height">The lines of the window.</param>

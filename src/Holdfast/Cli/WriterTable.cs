@@ -51,5 +51,5 @@ internal static class WriterTable
         : Invariant($"{row.NewKeys:N0}+");
 
     /// <summary>A name is neither markup nor a command for the terminal.</summary>
-    private static Text Plain(string text) => new(string.Concat(text.Select(one => char.IsControl(one) ? '?' : one)));
+    public static Text Plain(string text) => new(string.Concat(text.Select(one => char.IsControl(one) ? '?' : one)));
 }

@@ -221,6 +221,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _host.Run(mover.LoopsOfMoveOut(doors.Broker), after: mover.MoveOutBegun);
         _host.Run("readiness", _health.WatchAsync);
         _host.Repeat("metrics", TimeSpan.FromSeconds(1), doors.Metrics.Flush);
+        _host.Repeat("prefixes", TimeSpan.FromSeconds(1), doors.Sessions.Prefixes.Collect);
         _host.Run("history", history.RunAsync);
         _host.Run("files", _files.RunAsync);
         _host.Run("connections", doors.RedisConnections.WatchAsync);
@@ -329,6 +330,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             () => new RequestReport((_time.GetUtcNow() - _started).TotalSeconds, doors.Metrics.ReadCounts())
             {
                 Writers = doors.Sessions.Writers.Read(),
+                Prefixes = doors.Sessions.Prefixes.ReadRecent(),
                 Commands = doors.RedisServer.Metrics.ReadCounts(),
                 HttpRequests = doors.Metrics.ReadHttpCounts(),
             },

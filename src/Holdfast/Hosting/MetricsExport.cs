@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Telemetry;
+using Holdfast.Telemetry.Prefixes;
 using OpenTelemetry.Metrics;
 
 namespace Holdfast.Hosting;
@@ -67,6 +68,11 @@ internal static class MetricsExport
         if (instrument.Meter.Scope != own && instrument.Meter.Name != RuntimeMeter)
         {
             return MetricStreamConfiguration.Drop;
+        }
+
+        if (instrument.Name == PrefixMetrics.Saves)
+        {
+            return new MetricStreamConfiguration { CardinalityLimit = PrefixMetrics.MaxSeriesOfSaves };
         }
 
         return s_perCoordinator.Contains(instrument.Name) ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null;

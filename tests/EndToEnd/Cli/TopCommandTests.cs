@@ -49,6 +49,7 @@ public sealed class TopCommandTests : IDisposable
         Assert.Equal((0, ""), (exitCode, error));
         Assert.Matches(Busy, output);
         Assert.Matches(@"(?m)^ +127\.0\.0\.1 +http +[1-9][\d,]* +100 % +[\d.]+ [KM]iB +\? *$", output);
+        Assert.Matches(@"(?m)^ +others +[1-9][\d,]* +[1-9][\d,]* +[\d.]+ [KM]iB +\d+ % +\d+ % *$", output); // one key proves no prefix
         Assert.DoesNotContain('\x1b', output);
         Assert.DoesNotContain("busy", output, StringComparison.Ordinal);
     }

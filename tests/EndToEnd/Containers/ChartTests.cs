@@ -210,7 +210,7 @@ public sealed class ChartTests
         Assert.Equal(prometheus.Text("global.evaluation_interval"), groups[0].Text("interval"));
         Assert.Equal(prometheus.Text("global.scrape_interval"), scrape.Text("interval"));
         Assert.Equal(
-            [JobOf(chart), $"{JobOf(chart)}-proxy"],
+            [JobOf(chart), $"{JobOf(chart)}-proxy", $"{JobOf(chart)}-node"],
             prometheus.Items("scrape_configs").Select(job => job.Text("job_name"))
         );
         Assert.All(["PodMonitor", "PrometheusRule"], kind => Assert.Equal("ours", chart[kind].Text("metadata.labels.release")));
@@ -227,7 +227,20 @@ public sealed class ChartTests
         Assert.Equal("shop", JobOf(chart));
         Assert.Contains("""absent(up{job="shop"})""", rules, StringComparison.Ordinal);
         Assert.Contains("""up{job="shop-proxy"}""", rules, StringComparison.Ordinal);
+        Assert.Contains("""up{job="shop-node"}""", rules, StringComparison.Ordinal);
         Assert.DoesNotMatch("""job=~?["']holdfast|\.example""", rules);
+    }
+
+    [Fact]
+    public async Task The_rules_for_the_disks_take_the_node_exporters_that_a_site_has()
+    {
+        var chart = await Chart.RenderAsync(
+            """{openToEveryPod: true, monitoring: {enabled: true, nodeExporters: 'job="node", cluster="sessions"'}}"""
+        );
+        string rules = string.Join('\n', chart["PrometheusRule"].AllNodes.OfType<YamlScalarNode>());
+
+        Assert.Contains("""up{job="node", cluster="sessions"}""", rules, StringComparison.Ordinal);
+        Assert.DoesNotContain("holdfast-node", rules, StringComparison.Ordinal);
     }
 
     [Fact]

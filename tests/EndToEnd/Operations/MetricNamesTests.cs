@@ -97,7 +97,7 @@ internal static class MetricsPage
 
         The admin listener answers `/metrics` in the text format of Prometheus. The main listener does too, unless `admin.only` is set. All
         counters exist from the start, with the value 0. No metric contains a key or a value of a session. The metrics `kestrel_*` and
-        `dotnet_*` of .NET are there too.
+        `dotnet_*` of .NET are there too. The series of a [prefix](../operate/monitoring.md#which-keys) exist only while it is among the heaviest.
 
         A [proxy](../operate/proxy.md) has the metrics of [its own table](#the-proxy). It also has those of the build, the log, certificates, limits,
         refusals and background loops.
@@ -111,6 +111,7 @@ internal static class MetricsPage
         ("Requests and the objective", name => name.StartsWith("http_", StringComparison.Ordinal) || name.Contains("_slo_", StringComparison.Ordinal)
             || name.Contains("_storage_", StringComparison.Ordinal) || name.Contains("_limit_", StringComparison.Ordinal)
             || name.Contains("_redis_", StringComparison.Ordinal) || name is "holdfast_refusals_total" or "holdfast_logout_dropped_writes_total" or "holdfast_logout_overtaken_writes_total" or "holdfast_logout_refused_writes_total"),
+        ("Keys by prefix", name => name.StartsWith("holdfast_prefix_", StringComparison.Ordinal)),
         ("Canary", name => name.StartsWith("holdfast_canary_", StringComparison.Ordinal)),
         ("Session loss", name => name.StartsWith("holdfast_session_", StringComparison.Ordinal)),
         ("Embedded store", name => name.StartsWith("holdfast_embedded_", StringComparison.Ordinal)),

@@ -17,6 +17,6 @@ internal static partial class MetricText
     [GeneratedRegex(@"\{[^}]*\}|""[^""]*""|\b(?:by|on|without|ignoring|group_left|group_right) \([^)]*\)")]
     private static partial Regex Selector();
 
-    [GeneratedRegex(@"\b(?:job:|coordinator:)?(?:holdfast|http|kask|db|dotnet|kestrel)_[a-z0-9_:]+")]
+    [GeneratedRegex(@"\b(?:job:|coordinator:|prefix:|disk:)?(?:holdfast|http|kask|db|dotnet|kestrel)_[a-z0-9_:]+")]
     private static partial Regex Name();
 }

@@ -18,6 +18,9 @@ public sealed class StatusPageLayoutTests
             'admin/requests': { writers: { seconds: 55, hints: ['<b>a hint</b>'], top: [
               { caller: '<b>shop</b>', client: '192.0.2.1', via: 'proxy', writes: 3000, bytes: 3 * 2 ** 20, newKeys: 7, unknownKeys: 1 },
               { writes: 1000, bytes: 1000, newKeys: 0, unknownKeys: 1000 },
+            ] }, prefixes: { seconds: 55, top: [
+              { prefix: '<b>enwiki:', requests: 9000, saves: 2000, bytes: 2 ** 21, rewriteShare: 0.5, unchangedShare: 0.25 },
+              { requests: 7, saves: 0, bytes: 0 },
             ] } },
             'admin/status': {
               health: 'healthy', summary: 'Well.', sessions: { summary: '3 sessions' },
@@ -56,6 +59,10 @@ public sealed class StatusPageLayoutTests
         Assert.Matches("Instances</h2>.*&lt;b&gt;app2", page);
         Assert.Matches(
             @"last 55 s</h2>.*>&lt;b&gt;shop.*>3,000<.*>75 %<.*>3\.0 MiB<.*>7\+<.*>others<.*>\?<.*&lt;b&gt;a hint",
+            page
+        );
+        Assert.Matches(
+            @"by prefix in the last 55 s</h2>.*>&lt;b&gt;enwiki:<.*>9,000<.*>2\.0 MiB<.*>50 %<.*>25 %<.*>others<.*>-<",
             page
         );
         Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);

@@ -5,7 +5,9 @@
 {{- $groups := list -}}
 {{- range $path, $_ := .Files.Glob "rules/*.yml" -}}
   {{- $text := $.Files.Get $path
+    | replace `job="holdfast-node"` "NODE_EXPORTERS"
     | replace `job="holdfast` (print `job="` $monitoring.job)
+    | replace "NODE_EXPORTERS" ($monitoring.nodeExporters | default (printf `job="%s-node"` $monitoring.job))
     | replace "https://holdfast.example/docs" $monitoring.docsUrl
     | replace "https://grafana.example" $monitoring.grafanaUrl -}}
   {{- range required (printf "%s is no YAML with the values of monitoring." $path) (fromYaml $text).groups -}}

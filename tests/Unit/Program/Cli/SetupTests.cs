@@ -67,6 +67,11 @@ public sealed class SetupTests : IDisposable
         SiteFiles.Write(new(["c-1", "a", "b.example"], []), new(_folder.Path), now);
 
         Assert.Contains("web1:8091", File.ReadAllText(_folder.Combine("prometheus/prometheus.yml")), StringComparison.Ordinal);
+        Assert.Contains(
+            "b.example:9100",
+            File.ReadAllText(_folder.Combine("prometheus/prometheus.yml")),
+            StringComparison.Ordinal
+        );
         Assert.Throws<IOException>(() => SiteFiles.Write(new(["a", "b", "c-1"], []), new(_folder.Path), now));
     }
 

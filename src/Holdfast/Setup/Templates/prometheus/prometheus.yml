@@ -23,6 +23,11 @@ scrape_configs:
     tls_config: {ca_file: ca.pem, server_name: holdfast-proxy}
     static_configs:
       - targets: [{{web:8091}}]
+  - job_name: holdfast-node
+    scrape_interval: 1m
+    params: {"collect[]": [filesystem]}
+    static_configs:
+      - targets: [{{stores:9100}}]
 
 alerting:
   alertmanagers:

@@ -1,0 +1,119 @@
+using System.Buffers;
+using System.Numerics;
+using System.Text;
+using Holdfast.Users.Recognition;
+
+namespace Holdfast.Telemetry.Prefixes;
+
+/// <summary>Decides which start of a key may be shown. Keys are credentials, so in doubt a key has no prefix. Nothing here allocates.</summary>
+/// <remarks>
+/// A prefix ends with a colon, and has only <see cref="KnownWords"/> after its first part. The first part may be another name, such as
+/// <c>enwiki</c>. A key can also begin with a user's name or id, so such a prefix is shown only once many random ids have followed it.
+/// <see cref="KeyNames.PrefixOf"/> is no substitute, because its result can have an id and is only ever hashed.
+/// </remarks>
+/// <param name="named"><c>sessions.key_prefixes</c>. The operator has written them, so they are shown as they are.</param>
+internal sealed class PrefixRule(IEnumerable<string> named)
+{
+    public const int MaxBytes = 64;
+
+    /// <summary>The witnesses of a prefix that needs none.</summary>
+    public const ulong Proven = ulong.MaxValue;
+
+    /// <summary>More sessions than one user has at a time.</summary>
+    private const int MinIds = 16;
+
+    /// <summary>Many ids share their first few letters by chance.</summary>
+    private const int MinNameBytes = 4;
+
+    /// <summary>Room for <c>simplewiktionary</c>, but not for the id of any framework.</summary>
+    private const int MaxWordBytes = 20;
+
+    /// <summary><c>MyShop</c> is a name. Random letters have more capitals.</summary>
+    private const int MaxCapitals = 2;
+
+    /// <summary>Django and Symfony put no colon before the id.</summary>
+    private static readonly string[] s_ofFrameworks =
+    [
+        ":1:django.contrib.sessions.cached_db",
+        ":1:django.contrib.sessions.cache",
+        "sf_s",
+    ];
+
+    private static readonly SearchValues<byte> s_ofNames = SearchValues.Create(
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-"u8
+    );
+
+    private static readonly SearchValues<byte> s_ofHexIds = SearchValues.Create("abcdefABCDEF_-"u8);
+
+    private readonly byte[][] _fixed =
+    [
+        .. named
+            .Where(prefix => prefix.Length > 0)
+            .OrderByDescending(prefix => prefix.Length)
+            .Concat(s_ofFrameworks)
+            .Select(Encoding.UTF8.GetBytes),
+    ];
+
+    /// <param name="witnesses">Those of all keys with the prefix, joined by a bitwise or.</param>
+    public static bool MayShow(ulong witnesses) => BitOperations.PopCount(witnesses) >= MinIds;
+
+    /// <summary>Only a prefix from the settings can have control characters.</summary>
+    public static string TextOf(ReadOnlySpan<byte> prefix) =>
+        string.Concat(Encoding.UTF8.GetString(prefix).Select(one => char.IsControl(one) ? '?' : one));
+
+    /// <summary>Returns the prefix of a name, or nothing. Show it only if <see cref="MayShow"/> agrees.</summary>
+    /// <param name="witnesses">One bit that depends on the key's random id, so that n bits prove n different ids. 0 without such an id.</param>
+    public ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name, out ulong witnesses)
+    {
+        witnesses = Proven;
+        foreach (var prefix in _fixed)
+        {
+            if (name.StartsWith(prefix))
+            {
+                return name[..Math.Min(prefix.Length, MaxBytes)];
+            }
+        }
+
+        var start = name[..Math.Min(name.Length, MaxBytes)];
+        var first = start[..Math.Max(0, start.IndexOf((byte)':'))];
+        if (!KnownWords.MakeUp(first))
+        {
+            if (!LooksLikeName(first))
+            {
+                return [];
+            }
+
+            var hasId = KeyNames.IsOfFramework(name) || KeyNames.HasRandomId(name);
+            witnesses = hasId ? 1UL << (int)(KeyNames.HashOfId(name, seed: 0) % 64) : 0;
+        }
+
+        var length = first.Length + 1;
+        while (start[length..].IndexOf((byte)':') is > 0 and var next && KnownWords.MakeUp(start.Slice(length, next)))
+        {
+            length += next + 1;
+        }
+
+        return name[..length];
+    }
+
+    private static bool LooksLikeName(ReadOnlySpan<byte> part)
+    {
+        if (part.Length < MinNameBytes || part.ContainsAnyExcept(s_ofNames) || !part.ContainsAnyExcept(s_ofHexIds))
+        {
+            return false;
+        }
+
+        var (capitals, wordBytes) = (0, 0);
+        foreach (var one in part)
+        {
+            capitals += char.IsAsciiLetterUpper((char)one) ? 1 : 0;
+            wordBytes = char.IsAsciiLetter((char)one) ? wordBytes + 1 : 0;
+            if (wordBytes > MaxWordBytes)
+            {
+                return false;
+            }
+        }
+
+        return capitals <= MaxCapitals || !part.ContainsAnyInRange((byte)'a', (byte)'z');
+    }
+}
