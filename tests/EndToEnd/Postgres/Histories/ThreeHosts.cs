@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Holdfast.Acceptance.Postgres.Histories;
 
 /// <summary>Three real servers with strict synchronous replication, and an operator who never loses an acknowledged write.</summary>
@@ -55,7 +57,7 @@ internal sealed class ThreeHosts : IAsyncDisposable
     public async Task LagAsync(int host)
     {
         await this[host].SetAsync("primary_conninfo", "");
-        await this[host].WaitUntilAsync("SELECT NOT EXISTS (SELECT FROM pg_stat_wal_receiver)");
+        await Eventually.TrueAsync(() => TryEndReceiverAsync(host), $"the end of the receiver of db{host}");
         _roles[host] = _roles[host] == Role.Follower ? Role.Lagging : _roles[host];
     }
 
@@ -156,6 +158,19 @@ internal sealed class ThreeHosts : IAsyncDisposable
         {
             await server.DisposeAsync();
         }
+    }
+
+    /// <summary>A receiver that waits at the end of a timeline outlives its <c>primary_conninfo</c>, and keeps its old connection.</summary>
+    private async Task<bool> TryEndReceiverAsync(int host)
+    {
+        var waiting = await this[host].AskAsync("SELECT pid FROM pg_stat_wal_receiver WHERE status = 'waiting'");
+        if (waiting is [_, ..])
+        {
+            using var kill = Process.Start("kill", ["-TERM", waiting]); // fails if the receiver has just ended
+            await kill.EndAsync();
+        }
+
+        return await this[host].AskAsync("SELECT NOT EXISTS (SELECT FROM pg_stat_wal_receiver)") == "True";
     }
 
     private Task<string?> TimelineOfAsync(int primary) =>
