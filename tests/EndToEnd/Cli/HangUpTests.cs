@@ -32,7 +32,7 @@ public sealed class HangUpTests : IDisposable
         await server.SignalAsync("HUP");
         await Eventually.TrueAsync(async () => await TestCertificate.PresentedAsync(main) == second, "the new certificate");
 
-        Assert.Contains("Other settings need a restart", server.Output, StringComparison.Ordinal);
+        await Eventually.TrueAsync(() => server.Output.Contains("Other settings need a restart", StringComparison.Ordinal), "a line about the reload");
 
         File.WriteAllText(key, "no key");
         await server.SignalAsync("HUP");
