@@ -13,9 +13,18 @@ internal static partial class Amounts
 
     /// <summary>
     /// Accepts only numbers that have the same value in all YAML readers. For example, 010 can be eight or ten. <c>1_000</c> is 1000, as in
-    /// YAML 1.1.
+    /// YAML 1.1. A template of Helm writes each number from a million on with an exponent, such as <c>3.1536e+07</c>.
     /// </summary>
-    public static long? ParseWhole(string text) => text.Contains('.', StringComparison.Ordinal) ? null : (long?)Multiply(text, 1);
+    public static long? ParseWhole(string text)
+    {
+        if (WithExponent().Match(text) is { Success: true, Groups: [_, var digits, var exponent] })
+        {
+            var factor = (long)Math.Pow(10, int.Parse(exponent.Value, CultureInfo.InvariantCulture));
+            return Multiply(digits.Value, factor) is { } number && decimal.IsInteger(number) ? (long)number : null;
+        }
+
+        return text.Contains('.', StringComparison.Ordinal) ? null : (long?)Multiply(text, 1);
+    }
 
     /// <summary>A whole number, or a number with a unit. A part of a byte is dropped.</summary>
     public static long? ParseBytes(string text)
@@ -137,6 +146,9 @@ internal static partial class Amounts
 
     [GeneratedRegex(@"\A(?:0|[1-9](?:[0-9_]*[0-9])?)(?:\.[0-9]+)?\z")]
     private static partial Regex Number();
+
+    [GeneratedRegex(@"\A([1-9](?:\.[0-9]+)?)e\+(0[0-9]|1[0-8])\z")]
+    private static partial Regex WithExponent();
 
     [GeneratedRegex(@"\A(?:([0-9_.]+) *([A-Za-z]+) *)+\z")]
     private static partial Regex Parts();

@@ -282,7 +282,7 @@ internal static class ConfigurationWarnings
     private static IEnumerable<string> FindRepeated(IReadOnlyList<WrittenSetting> written) =>
         from one in written
         where one.Entry.Kind != EntryKind.Variable && !one.IsBlank && Settings.ByPath.ContainsKey(one.Entry.Path)
-        group one by Settings.ByPath[one.Entry.Path].Secret?.Path ?? one.Entry.Path into same
+        group one by Settings.ByPath[one.Entry.Path].Identity into same
         where same.Count() > 1
         let last = same.Last()
         select $"{last.Source.Place}: {last.Entry.Path}: replaces {same.First().Entry.Path} of line {same.First().Entry.Line}, "

@@ -25,6 +25,12 @@ internal sealed record Setting(
     /// <summary>The setting whose value is in the file that this one names.</summary>
     public Setting? Secret { get; init; }
 
+    /// <summary>The path of another setting, if this one is only a second name for it.</summary>
+    public string? SameAs { get; init; }
+
+    /// <summary>The same for all settings that set one option, such as a secret and its file.</summary>
+    public string Identity => SameAs ?? Secret?.Path ?? Path;
+
     public string Key => Path[(Path.LastIndexOf('.') + 1)..];
 
     /// <summary>The environment variable that overrides the file: <c>HOLDFAST__LIMITS__MAX_TTL</c>.</summary>

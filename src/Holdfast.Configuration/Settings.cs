@@ -116,7 +116,7 @@ internal static class Settings
             "Client connections open at one time; further ones are closed at once. A lower limit of open files lowers this one."),
         Create("limits.max_connections_per_client", Integer(1, 1_000_000), o => ref o.Limits.MaxConnectionsPerClient,
             "The same for one client address. When it is not set: half of `limits.max_connections`. Behind a proxy all clients have the proxy's address: give it as many as `limits.max_connections`."),
-        Create("limits.client_timeout", Duration(TimeSpan.FromSeconds(3), TimeSpan.FromMinutes(1)), o => ref o.Limits.ClientTimeout,
+        Create("limits.client_timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)), o => ref o.Limits.ClientTimeout,
             "How long your HTTP clients wait for a response. A request gives up 0.5 s earlier while the store opens, and 0.2 s earlier on Cassandra. Give all instances the same value."),
     ];
 
@@ -285,7 +285,7 @@ internal static class Settings
         Create("cassandra.keyspace", Text("a name of letters, digits and underscores, at most 48", IsIdentifier), c => ref c.Keyspace, "The keyspace of the table."),
         Create("cassandra.table", Text("a name of letters, digits and underscores, at most 48", IsIdentifier), c => ref c.Table, "The table that holds the sessions."),
         Create("cassandra.local_dc", OptionalText("a data centre's name"), c => ref c.LocalDataCenter, "The data centre whose coordinators are used."),
-        Create("cassandra.query_timeout_ms", Milliseconds(1, 3_600_000), c => ref c.QueryTimeout, "How long one query may take. A request ends after 2.8 s at the latest, unless you raise `limits.client_timeout`."),
+        Create("cassandra.query_timeout_ms", Milliseconds(1, 3_600_000), c => ref c.QueryTimeout, "How long a request may take, with its retries. It ends 0.2 s before `limits.client_timeout` at the latest."),
         Create("cassandra.connect_timeout_ms", Milliseconds(1, 3_600_000), c => ref c.ConnectTimeout, "How long connecting may take."),
         Create("cassandra.authentication.username", OptionalText("a name"), c => ref c.Username, "The user to log in as; together with the password."),
         Create("cassandra.authentication.password", OptionalText("a password"), c => ref c.Password, "The user's password.") with { IsSecret = true },
@@ -295,6 +295,9 @@ internal static class Settings
             "The client's certificate chain; together with its key."),
         Create("cassandra.tls.key", OptionalText("a PEM file's path").AsPath(), c => ref c.TlsKeyPath,
             "The client's private key."),
+        Create("cassandra.tls.enable_host_verification", Boolean(), c => ref c.TlsCheckHostName,
+            "Kask's name for `cassandra.tls.check_host_name`. If false, Holdfast still checks the authority and the expiry of a certificate.")
+            with { SameAs = "cassandra.tls.check_host_name" },
     ];
 
     private static IEnumerable<Setting> Cassandra() =>

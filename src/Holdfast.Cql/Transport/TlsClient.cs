@@ -31,13 +31,31 @@ internal sealed class TlsClient
         tls.AllowRenegotiation = false;
         tls.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
         tls.CertificateChainPolicy?.DisableCertificateDownloads = true;
-        if (!_options.CheckHostName)
+        tls.RemoteCertificateValidationCallback = (_, _, chain, errors) =>
+            FindFault(errors, chain, endpoint) is { } fault ? throw new AuthenticationException(fault) : true;
+        return tls;
+    }
+
+    /// <summary>Says why a node's certificate is refused, and which setting decides that. Null if it is accepted.</summary>
+    private string? FindFault(SslPolicyErrors errors, X509Chain? chain, IPEndPoint endpoint)
+    {
+        if ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
         {
-            tls.RemoteCertificateValidationCallback = static (_, _, _, errors) =>
-                (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+            IEnumerable<X509ChainStatusFlags> flags = chain?.ChainStatus.Select(status => status.Status).Distinct() ?? [];
+            string details = string.Join(", ", flags.Select(flag => flag.ToString()).DefaultIfEmpty(errors.ToString()));
+            return $"its certificate has expired, or is not signed by an authority in cassandra.tls.ca ({details})";
         }
 
-        return tls;
+        if (errors == SslPolicyErrors.None || !_options.CheckHostName)
+        {
+            return null;
+        }
+
+        const string TurnOff = "set cassandra.tls.enable_host_verification (or check_host_name) to false";
+        return _options.ServerName is { } name
+            ? $"its certificate does not have the name {name}: correct cassandra.tls.server_name, or {TurnOff}"
+            : $"its certificate does not have the address {endpoint.Address}: set cassandra.tls.server_name to a name that "
+                + $"the certificates of all nodes have, or {TurnOff}";
     }
 
     private ClientCertificates Read() => new(_options.CertificateAuthorityPath, _options.CertificatePath, _options.KeyPath);

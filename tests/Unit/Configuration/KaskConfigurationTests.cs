@@ -56,6 +56,38 @@ public sealed class KaskConfigurationTests
     }
 
     [Fact]
+    public void Kasks_name_for_the_check_of_host_names_turns_it_off()
+    {
+        var configuration = Reading.Load("cassandra:\n  tls:\n    ca: ca.pem\n    enable_host_verification: false\n");
+
+        Assert.False(CassandraSettings.Cluster(configuration.Options, configuration.Options.Cassandra!).Tls!.CheckHostName);
+        Assert.Empty(configuration.Warnings);
+    }
+
+    [Fact]
+    public void Both_names_for_the_check_of_host_names_get_a_warning()
+    {
+        var configuration = Reading.Load("cassandra.tls:\n  ca: ca.pem\n  check_host_name: false\n  enable_host_verification: true\n");
+
+        Assert.True(configuration.Options.Cassandra!.TlsCheckHostName);
+        Assert.Contains("replaces cassandra.tls.check_host_name of line 3", Assert.Single(configuration.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("3.1536e+07", 31_536_000)]
+    [InlineData("1e+06", 1_000_000)]
+    [InlineData("2.592e+06", 2_592_000)]
+    public void A_number_may_have_the_exponent_that_Helm_gives_it(string written, int seconds) =>
+        Assert.Equal(seconds, Reading.Options($"default_ttl: {written}\n").Service.DefaultTtl.Seconds);
+
+    [Theory]
+    [InlineData("1.2345675e+06")]
+    [InlineData("9.9e+18")]
+    [InlineData("1e+99")]
+    public void An_exponent_allows_no_fraction_and_no_overflow(string written) =>
+        Assert.StartsWith("f.yaml:1: default_ttl: expected", Assert.Single(Reading.Problems($"default_ttl: {written}\n")), StringComparison.Ordinal);
+
+    [Fact]
     public void The_sample_uses_every_key_that_the_list_calls_Kasks()
     {
         var configuration = Reading.Load(s_sample + "storage:\n  engine: embedded\n");
@@ -89,12 +121,15 @@ public sealed class KaskConfigurationTests
         Assert.Equal(TimeSpan.FromMilliseconds(deadlineMs), CassandraSettings.Cluster(options, options.Cassandra!).Deadline);
     }
 
-    [Fact]
-    public void Clients_that_wait_longer_get_a_longer_deadline()
+    [Theory]
+    [InlineData("10s", 9_800)]
+    [InlineData("2.5s", 2_300)]
+    [InlineData("1s", 800)]
+    public void The_deadline_follows_the_timeout_of_the_clients(string timeout, int deadlineMs)
     {
-        var options = Reading.Options("limits.client_timeout: 10s\ncassandra.query_timeout_ms: 12000\n");
+        var options = Reading.Options($"limits.client_timeout: {timeout}\ncassandra.query_timeout_ms: 12000\n");
 
-        Assert.Equal(TimeSpan.FromMilliseconds(9_800), CassandraSettings.Cluster(options, options.Cassandra!).Deadline);
+        Assert.Equal(TimeSpan.FromMilliseconds(deadlineMs), CassandraSettings.Cluster(options, options.Cassandra!).Deadline);
     }
 
     [Fact]

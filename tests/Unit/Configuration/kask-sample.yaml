@@ -27,3 +27,4 @@ cassandra:
     ca: /etc/cassandra/tls/ca.pem
     cert: /etc/cassandra/tls/cert.pem
     key: /etc/cassandra/tls/key.pem
+    enable_host_verification: true

@@ -30,7 +30,7 @@ public sealed class TlsTransportTests : IDisposable
 
     [Fact]
     public async Task A_certificate_of_another_host_is_refused() =>
-        Assert.Contains("NameMismatch", await ExpectRefusal(new CqlTlsOptions { CertificateAuthorityPath = _pki.AuthorityPath }, "127.0.0.2"), StringComparison.Ordinal);
+        Assert.Matches("not have the address 127.0.0.1: set cassandra.tls.server_name .* cassandra.tls.enable_host_verification", await ExpectRefusal(new CqlTlsOptions { CertificateAuthorityPath = _pki.AuthorityPath }, "127.0.0.2"));
 
     [Fact]
     public async Task A_certificate_of_another_host_is_taken_where_names_are_not_checked() => await (await ExpectSuccess(
@@ -42,7 +42,7 @@ public sealed class TlsTransportTests : IDisposable
 
     [Fact]
     public async Task One_name_for_every_host_is_checked_as_well() => Assert.Contains(
-        "NameMismatch",
+        "not have the name sessions.example: correct cassandra.tls.server_name",
         await ExpectRefusal(new CqlTlsOptions { CertificateAuthorityPath = _pki.AuthorityPath, ServerName = "sessions.example" }, "127.0.0.1"),
         StringComparison.Ordinal);
 
@@ -56,7 +56,7 @@ public sealed class TlsTransportTests : IDisposable
         string reason = await ExpectRefusal(
             new CqlTlsOptions { CertificateAuthorityPath = other.AuthorityPath, CheckHostName = checkHostName }, "127.0.0.1");
 
-        Assert.StartsWith("TLS failed:", reason, StringComparison.Ordinal);
+        Assert.StartsWith("TLS failed: its certificate has expired, or is not signed by an authority in cassandra.tls.ca", reason, StringComparison.Ordinal);
     }
 
     [Fact]
