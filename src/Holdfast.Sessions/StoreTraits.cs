@@ -12,6 +12,7 @@ internal sealed record StoreTraits
             KeepsDefaultTtl = true,
             StoresKeysAsText = true,
             IsPartitioned = true,
+            ExpiresUnseen = true,
         };
 
     /// <summary>True if the store has served while a write without a TTL still got <c>default_ttl</c>. Its clients may rely on that.</summary>
@@ -25,6 +26,9 @@ internal sealed record StoreTraits
 
     /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
     public bool KeepsExpired { get; init; }
+
+    /// <summary>True if the database removes an entry at its expiry by itself, so that no expiry ever gets a record.</summary>
+    public bool ExpiresUnseen { get; init; }
 
     /// <summary>True if other programs may change the entries too. Their deletes leave no record.</summary>
     public bool HasOtherWriters { get; init; }

@@ -6,9 +6,15 @@ using Holdfast.Users.Sampling;
 namespace Holdfast.Users;
 
 /// <summary>Counts misses by how their keys had ended. No request waits for that. Thread-safe.</summary>
-/// <remarks>A read sees an expired entry itself. Of the other misses, a random sample is looked up each second, and stands for all.</remarks>
+/// <remarks>A read sees an expired entry itself. Of the other misses, a random sample is looked up, and stands for all.</remarks>
 internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
 {
+    /// <summary>
+    /// Every site has misses all day. Where each lookup is a read of its own, a sample is gathered for this many seconds, so that
+    /// the lookups stay a small share of the load.
+    /// </summary>
+    private const int SecondsPerCostlySample = 10;
+
     private readonly int _sampleSize = history.LookupsPerSecond;
     private readonly FlushBudget?[] _budgets = new FlushBudget?[Databases.MaxCount];
     private volatile HashSample<Miss> _sample = new(history.LookupsPerSecond);
@@ -17,12 +23,14 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
     private (List<Miss> Sample, long Misses)? _asked;
     private long _missesOfSample;
     private int _recordedExpiries;
+    private int _secondsOfSample;
     private long _expired;
     private long _deleted;
     private long _flushed;
     private long _unknown;
 
-    public bool HasWork => _asked is not null || _missesOfSample > 0;
+    /// <summary>Whether <see cref="LookUpAsync"/> has a sample to look up.</summary>
+    public bool HasWork => _asked is not null;
 
     public MissCounts Read() => new(_expired, _deleted, _flushed, _unknown);
 
@@ -42,17 +50,23 @@ internal sealed class MissCauses(KeyHistory history, FlushHistory flushes)
         }
     }
 
-    /// <summary>Call this once a second.</summary>
+    /// <summary>Closes the sample if its time is over. Call this once a second.</summary>
+    public void Tick()
+    {
+        Volatile.Write(ref _recordedExpiries, 0);
+        _secondsOfSample = Math.Min(_secondsOfSample + 1, SecondsPerCostlySample);
+        var isDue = history.AreLookupsCheap || _secondsOfSample == SecondsPerCostlySample;
+        if (isDue && _asked is null && _sample.Items.ToList() is [_, ..] taken)
+        {
+            (_sample, _secondsOfSample) = (new(_sampleSize), 0);
+            _asked = (taken, Interlocked.Exchange(ref _missesOfSample, 0));
+        }
+    }
+
+    /// <summary>Counts the misses of the sample that <see cref="Tick"/> has closed.</summary>
     /// <exception cref="StoreFailedException">The storage has failed. The next call counts these misses.</exception>
     public async Task LookUpAsync(CancellationToken cancellationToken)
     {
-        Volatile.Write(ref _recordedExpiries, 0);
-        if (_asked is null && _sample.Items.ToList() is [_, ..] taken)
-        {
-            _sample = new(_sampleSize);
-            _asked = (taken, Interlocked.Exchange(ref _missesOfSample, 0));
-        }
-
         if (_asked is not var (sample, misses))
         {
             return;

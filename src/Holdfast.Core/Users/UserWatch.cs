@@ -171,6 +171,7 @@ internal sealed class UserWatch
             _inquiry.NoteOtherWriter();
         }
 
+        _misses.Tick();
         try
         {
             if (judges || _misses.HasWork)

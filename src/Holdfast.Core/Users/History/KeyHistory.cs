@@ -37,8 +37,11 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
 
     public long RetentionMs { get; } = (long)retention.TotalMilliseconds;
 
-    /// <summary>How many keys a background task looks up in a second. Some stores need a round trip for each record.</summary>
-    public int LookupsPerSecond => store.Supports(Need.Snapshots) ? 256 : 16;
+    /// <summary>False if the store needs a round trip for each record.</summary>
+    public bool AreLookupsCheap => store.Supports(Need.Snapshots);
+
+    /// <summary>How many keys a background task may look up in a second.</summary>
+    public int LookupsPerSecond => AreLookupsCheap ? 256 : 16;
 
     public Change PutOf(in SessionKey key, KeyRecord record) =>
         new(ChangeKind.Put, PlaceOf(key, record.Kind))
@@ -74,9 +77,9 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     public async Task<KeyRecord?[]> ReadAsync(IEnumerable<SessionKey> keys, RecordKind kind, CancellationToken cancellationToken)
     {
         SessionKey[] places = [.. keys.Select(key => PlaceOf(key, kind))];
-        if (places.Length == 0)
+        if (places.Length == 0 || (kind == RecordKind.Expired && store.Traits.ExpiresUnseen))
         {
-            return [];
+            return new KeyRecord?[places.Length];
         }
 
         var records = Array.ConvertAll(places, FindQueued); // first, because a record moves from the queue to the store

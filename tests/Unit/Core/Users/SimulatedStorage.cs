@@ -17,6 +17,8 @@ internal sealed class SimulatedStorage : IEntryStore
 
     public StoreTraits Traits { get; set; } = StoreTraits.Default;
 
+    public Capabilities Capabilities { get; set; } = Capabilities.Default;
+
     /// <summary>Each read of this key fails.</summary>
     public SessionKey? Damaged { get; set; }
 

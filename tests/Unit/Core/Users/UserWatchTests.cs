@@ -59,6 +59,42 @@ public sealed class UserWatchTests : IDisposable
         Assert.InRange(_store.Calls, 1, 600);
     }
 
+    [Fact]
+    public async Task On_Kasks_table_a_steady_rate_of_misses_costs_a_fraction_of_a_read_each()
+    {
+        const int Seconds = 600,
+            MissesPerSecond = 6;
+        _storage.Traits = StoreTraits.OfTextTable;
+        _storage.Capabilities = new()
+        {
+            WhyUnsupported = static (_, need) => need == Need.Snapshots ? new("no snapshots", "") : null,
+        };
+        UserWatch watch = new(_store, TimeSpan.FromHours(1), _meters, TimeProvider.System, NullLogger.Instance, seed: 1);
+        var client = _storage.Connect(watch);
+        for (var miss = 0; miss < Seconds * MissesPerSecond; miss++)
+        {
+            if (miss % 2 == 0)
+            {
+                await _storage.CommitAsync(
+                    new[] { watch.History.PutOf(KeyOf(miss), new(RecordKind.Deleted, _storage.NowMs)) },
+                    default
+                );
+            }
+
+            _storage.Get(client, KeyOf(miss));
+            if (miss % MissesPerSecond == MissesPerSecond - 1)
+            {
+                _storage.NowMs += 1_000;
+                await watch.TickAsync(default);
+            }
+        }
+
+        var misses = watch.Read().Misses;
+        Assert.Equal(Seconds * MissesPerSecond, misses.Deleted + misses.Unknown);
+        Assert.InRange(misses.Deleted, 1_500, 2_100);
+        Assert.InRange(_store.Calls, 1, Seconds * MissesPerSecond / 3);
+    }
+
     [Theory]
     [InlineData(1L, 200)]
     [InlineData(15L, 1_500)]
