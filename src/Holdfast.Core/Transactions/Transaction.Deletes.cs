@@ -145,7 +145,7 @@ internal sealed partial class Transaction
     {
         (slot.Intent, slot.ArrivedAt) = ((slot.Intent & ~Intent.Save) | Intent.LogOut, ArrivedAt);
         slot.Uncertainty = Uncertainty;
-        if (service.Tombstones.AreLeft && slot.Leaves != TombstoneKind.Logout)
+        if (slot.Leaves != TombstoneKind.Logout)
         {
             slot.Leaves = tombstone ?? slot.Leaves;
         }

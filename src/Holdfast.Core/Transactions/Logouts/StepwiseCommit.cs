@@ -90,7 +90,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         var changes = BuildChanges();
         for (var index = 1; index <= Slots.Length; index++)
         {
-            if (Slots[^index] is { DroppedBy: null } write && IsSave(write) && Service.Tombstones.AreLeft)
+            if (Slots[^index] is { DroppedBy: null } write && IsSave(write))
             {
                 changes[^index] = changes[^index] with
                 {

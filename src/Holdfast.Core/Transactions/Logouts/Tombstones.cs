@@ -14,7 +14,6 @@ internal sealed class Tombstones
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
 
     private readonly byte[][] _finalPrefixes;
-    private readonly bool _hasRedisClients;
     private readonly IEntryStore _store;
     private readonly ILogger _logger;
     private readonly Counter<long> _afterFinal;
@@ -27,7 +26,7 @@ internal sealed class Tombstones
     public Tombstones(SessionServiceOptions options, IEntryStore store, IMeterFactory meters, TimeProvider time, ILogger logger)
     {
         _finalPrefixes = [.. options.FinalLogout.Prefixes.Select(prefix => Encoding.UTF8.GetBytes(prefix))];
-        (FinalTtl, _hasRedisClients) = (options.FinalLogout.Time, options.Redis.HasListener);
+        FinalTtl = options.FinalLogout.Time;
         (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
         Unsaved = new(store);
         var meter = meters.Create(RequestMetrics.MeterName);
@@ -61,9 +60,6 @@ internal sealed class Tombstones
 
     /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
     public bool AreAtomic => _store.Supports(Need.MultiKeyCommits) && _store.Supports(Need.Fences);
-
-    /// <summary>Where a tombstone costs a round trip, only an instance with a Redis listener leaves one. HTTP writes never wait.</summary>
-    public bool AreLeft => _hasRedisClients || AreAtomic;
 
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
     public static SessionKey FinalKeyOf(in SessionKey key) => RecordFamilies.FinalTombstone.KeyOf(HashOf(key));
