@@ -1,5 +1,5 @@
 #!/bin/sh
-# Takes the arguments of holdfast, or those of the image of Redis. Compose files call that image's script by this name.
+# Takes the arguments of holdfast, of Kask, or of the image of Redis. Compose files call that image's script by this name.
 /usr/lib/holdfast/claim-volumes
 
 # The shell of redis:alpine.
@@ -7,6 +7,7 @@ case ${1:-} in ash | */ash) shift && set -- sh "$@" ;; esac
 
 case ${1:-} in
   --help | -h | '-?' | --version) ;;
+  --config | --config=* | -config | -config=*) ;; # Kask's
   -*) exec /usr/local/bin/redis-server "$@" ;;
   *[[:space:]]*)
     # The error of a shell would repeat the password.

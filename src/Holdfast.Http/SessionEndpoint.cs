@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.InteropServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
@@ -27,6 +28,8 @@ internal sealed class SessionEndpoint(
 {
     private static readonly Func<object, string> s_requestId = context => RequestIds.Of(((HttpContext)context).Request);
 
+    private static readonly WriteResult s_tooLate = WriteResult.Unavailable("the client gave up before the storage answered");
+
     private readonly RequestChecks _checks = new(options, sessions.Limits, sessions.Refusals, access, logger);
     private readonly RequestTracing _spans = new(options.BaseUri);
     private readonly Limits _limits = sessions.Limits;
@@ -47,6 +50,7 @@ internal sealed class SessionEndpoint(
         var status = 0;
         SessionKey key = default;
         SessionValue? value = null;
+        long? askedAt = null;
         try
         {
             if (ThreadTurn.IsOver())
@@ -84,6 +88,7 @@ internal sealed class SessionEndpoint(
             }
             else if (operation == Operation.Read)
             {
+                askedAt = started;
                 var read = await sessions.ReadAsync(key, context.Connection.RemoteIpAddress, context.RequestAborted);
                 value = read.Entry?.Value;
                 status = read.Entry is { } entry
@@ -97,6 +102,7 @@ internal sealed class SessionEndpoint(
             }
             else if (operation == Operation.Delete)
             {
+                askedAt = started;
                 var outcome = Preconditions.Of(request.Headers) is { } condition
                     ? await sessions.DeleteAsync(key, condition, Origins.Of(caller, Refusals.NameOf(context.Connection.RemoteIpAddress)))
                     : Outcome.Missing;
@@ -116,6 +122,7 @@ internal sealed class SessionEndpoint(
                 }
                 else
                 {
+                    askedAt = time.GetTimestamp();
                     var condition = Preconditions.Of(request.Headers);
                     var outcome = condition is null
                         ? Outcome.Missing
@@ -157,7 +164,13 @@ internal sealed class SessionEndpoint(
         {
             value?.Dispose();
             body.Release();
-            var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started));
+            var ended = time.GetTimestamp();
+            if (status < StatusCodes.Status500InternalServerError && HasGivenUpOnStorage(context, time.GetElapsedTime(askedAt ?? ended, ended)))
+            {
+                status = ProblemDetails.For(sessions.Failures.Judge(StoreOperationOf(operation), s_tooLate, key)).Status;
+            }
+
+            var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started, ended));
             metrics.RecordHttp(method, status, took);
             if (UserWatch.MayCostCookie(hasFailed, took) && !key.Utf8.IsEmpty)
             {
@@ -198,6 +211,20 @@ internal sealed class SessionEndpoint(
     /// <inheritdoc cref="RequestChecks.IsWebPage"/>
     public bool IsWebPage(HttpRequest request) => _checks.IsWebPage(request);
 
+    /// <summary>
+    /// A client that leaves while the storage is slow has met a timeout of its own, so its user has seen a failure. That also holds for a
+    /// write that succeeds afterwards. A client that leaves earlier has other reasons.
+    /// </summary>
+    private static bool HasGivenUpOnStorage(HttpContext context, TimeSpan waited) =>
+        waited.TotalSeconds > RequestMetrics.SlowSeconds && context.RequestAborted.IsCancellationRequested;
+
+    private static StoreOperation StoreOperationOf(Operation operation) => operation switch
+    {
+        Operation.Write => StoreOperation.Write,
+        Operation.Delete => StoreOperation.Delete,
+        _ => StoreOperation.Read,
+    };
+
     private static int WriteProblem(HttpContext context, in RequestPath path, ProblemDetails problem)
     {
         problem.Write(context, problem.HidesKey ? path.Base.Span : path.Path.Span);
@@ -224,10 +251,15 @@ internal sealed class SessionEndpoint(
     }
 
     /// <summary>Call this after the body is read. With HTTP/2, the connection's last byte may belong to another request.</summary>
+    /// <remarks>
+    /// In Kask's pod, a client on loopback is the sidecar. If the whole pod stood still, the request may have waited there, although the
+    /// kernel says that it has just arrived.
+    /// </remarks>
     private ArrivalTime ArrivalOf(HttpContext context)
     {
         var (any, last) = new ArrivalClock(context.Features.Get<IConnectionSocketFeature>()?.Socket, time, PauseWatch.OfProcess).Read();
-        return HttpProtocol.IsHttp2(context.Request.Protocol) ? any : last;
+        var isFromSidecar = options.ReplacesKask && context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client);
+        return isFromSidecar || HttpProtocol.IsHttp2(context.Request.Protocol) ? any : last;
     }
 
     /// <summary>Writes the value into the connection's buffer. A large one is counted in the budget until the client has taken it.</summary>
@@ -262,13 +294,7 @@ internal sealed class SessionEndpoint(
 
     private int WriteFault(HttpContext context, in RequestPath path, Operation operation, Exception fault)
     {
-        var failed = operation switch
-        {
-            Operation.Write => StoreOperation.Write,
-            Operation.Delete => StoreOperation.Delete,
-            _ => StoreOperation.Read,
-        };
-        var problem = ProblemDetails.For(sessions.Failures.Faulted(failed, fault, RequestIds.Of(context.Request)));
+        var problem = ProblemDetails.For(sessions.Failures.Faulted(StoreOperationOf(operation), fault, RequestIds.Of(context.Request)));
         if (!context.Response.HasStarted)
         {
             return WriteProblem(context, path, problem);

@@ -5,13 +5,16 @@ using Holdfast.Systems;
 using Holdfast.Threading;
 
 Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions
-if (args is ["serve", ..])
+var fileOfKask = KaskCommandLine.FindFile(args);
+if (args is ["serve", ..] || fileOfKask is not null)
 {
     Preloading.Begin();
 }
 
 Terminal terminal = new();
-var parsed = CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args));
+var parsed = fileOfKask is null
+    ? CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args))
+    : KaskCommandLine.Parse(terminal, fileOfKask);
 if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name is (WhyCommand.Name or EndCommand.Name) and var name)
 {
     return terminal.Fail(name == WhyCommand.Name ? WhyCommand.Usage : EndCommand.Usage, ExitCode.Failure);
@@ -32,5 +35,8 @@ InvocationConfiguration invocation = new()
 {
     // The servers handle signals themselves and have their own drain time. Other commands have ten seconds to clean up.
     ProcessTerminationTimeout = isServer ? null : TimeSpan.FromSeconds(10),
+
+    // The library prints an exception as text. In Kask's place, JsonMessages logs it.
+    EnableDefaultExceptionHandler = fileOfKask is null,
 };
 return await parsed.InvokeAsync(invocation);

@@ -38,6 +38,9 @@ internal sealed class ServiceOptions
 
     /// <summary>Whether the log is text instead of JSON. Not a setting: true on a terminal without a configuration file.</summary>
     public bool IsLogText;
+
+    /// <summary>Whether the program runs in a pod that was made for Kask. Not a setting: true with Kask's command line.</summary>
+    public bool ReplacesKask;
     public SessionTtl DefaultTtl = new(86_400);
     public LogLevel LogLevel = LogLevel.Information;
     public string? OpenApiSpec;

@@ -14,8 +14,11 @@ internal sealed class RequestMetrics
 {
     public const string MeterName = "Holdfast";
 
-    /// <summary>The status code for requests whose client disconnected before the answer.</summary>
+    /// <summary>The status code for requests whose client disconnected before the answer, unless the storage was slow.</summary>
     public const int ClientGone = 499;
+
+    /// <summary>An answer that takes longer is slow. It is one of the bounds of the histogram.</summary>
+    public const double SlowSeconds = .25;
 
     public const string OtherMethod = "_OTHER";
 
@@ -27,7 +30,7 @@ internal sealed class RequestMetrics
     private static readonly double[] s_bounds = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1];
 
     /// <summary>The last bucket of answers that are not slow.</summary>
-    private static readonly int s_slowest = Array.IndexOf(s_bounds, .25);
+    private static readonly int s_slowest = Array.IndexOf(s_bounds, SlowSeconds);
 
     private readonly Series[] _series;
     private readonly DurationTally _tally;

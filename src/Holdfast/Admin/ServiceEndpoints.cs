@@ -29,7 +29,15 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
     /// <summary>Null until the store is open, and for an engine that has only one instance.</summary>
     public PeerWatch? Peers { get; set; }
 
-    public Task HealthAsync(HttpContext context) => SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, _health);
+    /// <remarks>
+    /// Kask listens only after it has logged in to Cassandra, so its pods take this path on the main port for their readiness. An early
+    /// 200 would let a rollout with a wrong password replace all good pods.
+    /// </remarks>
+    public Task HealthAsync(HttpContext context)
+    {
+        var isTooEarly = options.Service.ReplacesKask && !health.HasBeenReady && !isAdmin(context);
+        return SendAsync(context, isTooEarly ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK, ProblemDetails.Json, _health);
+    }
 
     public async Task ReadyAsync(HttpContext context)
     {

@@ -78,20 +78,7 @@ internal static class ConfigCommand
         bool checksListeners = false)
     {
         var configuration = Read(parsed, needsSecrets, arguments);
-        var isValid = configuration.Errors.Count == 0;
-        var skipped = checksListeners ? [] : configuration.ListenerWarnings;
-        Print(
-            terminal,
-            isValid
-                ? FindWarnings(configuration).Where(warning => !skipped.Contains(warning)).Select(warning => $"warning: {warning}")
-                : configuration.Errors);
-        if (isValid && checksListeners)
-        {
-            string?[] ofProcess = [configuration.Options.ForeignPasswordWarning, MemoryDefaults.FindWarning(configuration.Options, MemoryBudget.OfProcess)];
-            Print(terminal, ofProcess.OfType<string>().Select(warning => $"warning: {warning}"));
-        }
-
-        return isValid ? configuration : null;
+        return Report(terminal.Messages, configuration, checksListeners) ? configuration : null;
     }
 
     /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
@@ -108,16 +95,16 @@ internal static class ConfigCommand
             RedisServerOption.Translate(parsed, IsContainer(parsed)));
     }
 
-    /// <summary>As <see cref="Load"/>, and also checks the access file.</summary>
-    public static LoadedConfiguration? LoadToServe(Terminal terminal, ParseResult parsed) =>
-        Load(terminal, parsed, checksListeners: true) is { } configuration && CheckAccessFile(terminal, configuration) ? configuration : null;
+    /// <summary>Reports the warnings and errors of a configuration and of its access file. Returns false if there are errors.</summary>
+    public static bool CheckToServe(IMessages messages, LoadedConfiguration configuration) =>
+        Report(messages, configuration, checksListeners: true) && CheckAccessFile(messages, configuration);
 
     /// <summary>An operator may have put a password into the file, and believe that the server asks for it.</summary>
     public static void WarnOfUnreadFile(Terminal terminal, ParseResult parsed)
     {
         if (FileOf(parsed) is null && File.Exists(UsualFile))
         {
-            Print(terminal, [$"warning: {UsualFile} in this folder is not read: to use it, add --config {UsualFile}"]);
+            terminal.Messages.Warn([$"{UsualFile} in this folder is not read: to use it, add --config {UsualFile}"]);
         }
     }
 
@@ -138,7 +125,26 @@ internal static class ConfigCommand
                 + $"remove it. {engine.BackupAdvice}");
     }
 
-    private static bool CheckAccessFile(Terminal terminal, LoadedConfiguration configuration)
+    private static bool Report(IMessages messages, LoadedConfiguration configuration, bool checksListeners)
+    {
+        if (configuration.Errors.Count > 0)
+        {
+            messages.ListErrors(configuration.Errors);
+            return false;
+        }
+
+        var skipped = checksListeners ? [] : configuration.ListenerWarnings;
+        messages.Warn(FindWarnings(configuration).Where(warning => !skipped.Contains(warning)));
+        if (checksListeners)
+        {
+            string?[] ofProcess = [configuration.Options.ForeignPasswordWarning, MemoryDefaults.FindWarning(configuration.Options, MemoryBudget.OfProcess)];
+            messages.Warn(ofProcess.OfType<string>());
+        }
+
+        return true;
+    }
+
+    private static bool CheckAccessFile(IMessages messages, LoadedConfiguration configuration)
     {
         if (configuration.Options.AccessFile is not { } path || configuration.OutOfReach.Contains("access.file"))
         {
@@ -151,16 +157,14 @@ internal static class ConfigCommand
             errors = [.. errors.Select(error => $"{configuration.SourceOf("access.file").Place}: access.file: {error}")];
         }
 
-        Print(terminal, list?.Warnings.Select(warning => $"warning: {path}:{warning.Line}: {warning.Message}") ?? errors);
-        return list is not null;
-    }
-
-    private static void Print(Terminal terminal, IEnumerable<string> messages)
-    {
-        foreach (var message in messages)
+        if (list is null)
         {
-            terminal.Error.WriteLine(message, Style.Plain);
+            messages.ListErrors(errors);
+            return false;
         }
+
+        messages.Warn(list.Warnings.Select(warning => $"{path}:{warning.Line}: {warning.Message}"));
+        return true;
     }
 
     private static Command Check(Terminal terminal)
@@ -175,7 +179,7 @@ internal static class ConfigCommand
                 return ExitCode.BadConfiguration;
             }
 
-            Print(terminal, configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
+            terminal.Messages.Inform(configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
                 $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
                     + "a credential of systemd is available only inside the unit"));
             var (options, errors) = (configuration.Options, new List<string>());
@@ -187,8 +191,8 @@ internal static class ConfigCommand
             }
 
             errors.AddRange(StartFiles.Check(configuration, engine));
-            Print(terminal, errors);
-            if (!CheckAccessFile(terminal, configuration) || errors.Count > 0)
+            terminal.Messages.ListErrors(errors);
+            if (!CheckAccessFile(terminal.Messages, configuration) || errors.Count > 0)
             {
                 return ExitCode.BadConfiguration;
             }

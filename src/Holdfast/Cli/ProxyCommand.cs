@@ -52,7 +52,7 @@ internal static class ProxyCommand
         catch (Exception failure) when (StartupErrors.Explain(failure, options) is { } explanation)
         {
             await (server?.DisposeAsync() ?? default);
-            return await StartupErrors.FailAsync(terminal, explanation, TimeProvider.System);
+            return await StartupErrors.FailAsync(terminal.Messages, explanation, TimeProvider.System);
         }
 
         await using var started = server;

@@ -15,42 +15,45 @@ internal static class ServeCommand
 {
     private const string Password = "PASSWORD";
 
-    public static Command Create(Terminal terminal)
+    /// <param name="replacesKask">True for <see cref="KaskCommandLine"/>.</param>
+    public static Command Create(Terminal terminal, bool replacesKask = false)
     {
         Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
-        serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
+        serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, replacesKask, cancellation));
         return ConfigCommand.AddServeOptions(serve);
     }
 
-    private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
+    private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, bool replacesKask, CancellationToken cancellation)
     {
         StoredSockets.TakeOver();
         RedisServerOption.HideFromOtherUsers(parsed);
         var file = ConfigCommand.FileOf(parsed);
         ConfigCommand.WarnOfUnreadFile(terminal, parsed);
-        if (ConfigCommand.LoadToServe(terminal, parsed) is not { } configuration)
+        var configuration = ConfigCommand.Read(parsed);
+        var (options, clock) = (configuration.Options, TimeProvider.System);
+        options.Service.ReplacesKask = replacesKask;
+        var messages = replacesKask ? JsonMessages.TakeOver(terminal, options.Service.ServiceName, clock) : terminal.Messages;
+        if (!ConfigCommand.CheckToServe(messages, configuration))
         {
             return ExitCode.BadConfiguration;
         }
 
-        var options = configuration.Options;
-        if (options.Proxy.IsSet)
+        if (FindWrongCommand(configuration) is { } advice)
         {
-            return terminal.Fail(
-                $"{configuration.SourceOf("proxy.to").Place}: proxy.to: this configures a proxy: run 'holdfast proxy', or remove it.",
-                ExitCode.BadConfiguration);
+            messages.Fail(advice);
+            return ExitCode.BadConfiguration;
         }
 
-        var clock = TimeProvider.System;
         var engine = EngineChoice.For(options, clock);
         if (ListingOption.LacksSecret(parsed, options, engine))
         {
             if ((ListingOption.FindObstacle(parsed, options.ListingKeyFile, engine) ?? ListingOption.CreateSecret(options.ListingKeyFile!)) is { } error)
             {
-                return terminal.Fail(error, ExitCode.BadConfiguration);
+                messages.Fail(error);
+                return ExitCode.BadConfiguration;
             }
 
-            terminal.Error.WriteLine($"Created a new secret for listing in {options.ListingKeyFile}", Style.Plain);
+            messages.Inform([$"Created a new secret for listing in {options.ListingKeyFile}"]);
         }
 
         SocketThreading.Choose(options.Redis.HasListener);
@@ -80,14 +83,24 @@ internal static class ServeCommand
                 await server.DisposeAsync();
             }
 
-            return await StartupErrors.FailAsync(terminal, explanation, clock);
+            return await StartupErrors.FailAsync(messages, explanation, clock);
         }
 
         await using var started = server;
-        PrintWelcome(terminal.Error, started, options, engine, parsed, await started.FindStorageProblemAsync(cancellation));
+        if (!replacesKask)
+        {
+            PrintWelcome(terminal.Error, started, options, engine, parsed, await started.FindStorageProblemAsync(cancellation));
+        }
+
         await started.RunAsync(signals, cancellation);
         return ExitCode.Success;
     }
+
+    /// <summary>Returns advice if a valid configuration was written for another command line.</summary>
+    private static string? FindWrongCommand(LoadedConfiguration configuration) =>
+        configuration.Options.Proxy.IsSet
+            ? $"{configuration.SourceOf("proxy.to").Place}: proxy.to: this configures a proxy: run 'holdfast proxy', or remove it."
+            : KaskCommandLine.FindObstacle(configuration);
 
     /// <summary>Prints the addresses, the storage and some example requests after the start.</summary>
     private static void PrintWelcome(

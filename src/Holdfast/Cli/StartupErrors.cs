@@ -13,16 +13,16 @@ internal static class StartupErrors
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Prints why a start has failed, and returns the exit code. Under systemd, it closes the stored ports and pauses.</summary>
-    public static async Task<int> FailAsync(Terminal terminal, string explanation, TimeProvider time)
+    public static async Task<int> FailAsync(IMessages messages, string explanation, TimeProvider time)
     {
-        var exitCode = terminal.Fail(explanation, ExitCode.Failure);
+        messages.Fail(explanation);
         if (StoredSockets.Current is { } sockets)
         {
             sockets.CloseAll();
             await Task.Delay(s_pause, time, CancellationToken.None);
         }
 
-        return exitCode;
+        return ExitCode.Failure;
     }
 
     /// <summary>Returns null for all other failures. These are bugs, and their exceptions are shown unchanged.</summary>

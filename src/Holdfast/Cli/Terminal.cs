@@ -18,6 +18,7 @@ internal sealed class Terminal
     {
         Output = Create(Console.Out);
         Error = Create(Console.Error);
+        Messages = new TextMessages(Error);
         Screen = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Out) });
         IsOutputWatched = !Console.IsOutputRedirected;
         CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected;
@@ -28,6 +29,9 @@ internal sealed class Terminal
     public IAnsiConsole Output { get; }
 
     public IAnsiConsole Error { get; }
+
+    /// <summary>Warnings and errors, as text on standard error.</summary>
+    public IMessages Messages { get; }
 
     /// <summary>Standard output with the terminal's real width, for full-screen views.</summary>
     public IAnsiConsole Screen { get; }
@@ -73,7 +77,7 @@ internal sealed class Terminal
     /// <summary>Prints why the command failed, and returns the exit code.</summary>
     public int Fail(string message, int exitCode)
     {
-        Error.MarkupLineInterpolated($"[red]holdfast:[/] {message}");
+        Messages.Fail(message);
         return exitCode;
     }
 

@@ -49,7 +49,7 @@ internal sealed class RequestGate(
     public void BeginDraining() => _isDraining = true;
 
     /// <summary>
-    /// Answers while the store opens, which may take minutes. <c>/healthz</c> returns 200, so that the process is not restarted.
+    /// Answers while the store opens, which may take minutes. <c>/healthz</c> answers, so that the process is not restarted.
     /// <c>/readyz</c> returns 503. Requests for sessions wait instead of failing, because most stores open within a second.
     /// </summary>
     private async Task AnswerStartingAsync(HttpContext context)

@@ -11,18 +11,25 @@ using SocketTransport = Holdfast.Lab.Transport.SocketTransport;
 namespace Holdfast.Cassandra.Tests;
 
 /// <summary>The lab's six nodes with TLS, a password and the schema. They listen on loopback addresses and a port that no other test uses.</summary>
-public sealed class SecureLab : IAsyncLifetime
+public class SecureLab : IAsyncLifetime
 {
     private const string Password = "a password";
     private static int s_labs;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("holdfast-lab-").FullName;
+    private readonly bool _hasAddressesInCertificate;
     private readonly LabCluster _cluster;
     private readonly RealTimeDriver _driver;
     private readonly SocketTransport _transport;
 
     public SecureLab()
+        : this(hasAddressesInCertificate: true)
     {
+    }
+
+    protected SecureLab(bool hasAddressesInCertificate)
+    {
+        _hasAddressesInCertificate = hasAddressesInCertificate;
         int number = Interlocked.Increment(ref s_labs);
         string baseAddress = $"127.{220 + (number % 30)}.{Environment.ProcessId % 250}.1";
         Scheduler scheduler = new(1, TimeProvider.System.GetUtcNow());
@@ -34,10 +41,10 @@ public sealed class SecureLab : IAsyncLifetime
             Credentials = new Credentials("holdfast", Password),
         });
         _cluster.StartWarm();
-        _driver = new RealTimeDriver(scheduler, TimeProvider.System);
+        _driver = new RealTimeDriver(scheduler, TimeProvider.System, catchesUp: true); // logouts are ordered within the error of the clocks
         TransportOptions transport = new()
         {
-            Certificate = LabCertificates.Make(_folder, _cluster.Nodes.Select(node => node.Address.Address), TimeProvider.System.GetUtcNow()),
+            Certificate = LabCertificates.Make(_folder, hasAddressesInCertificate ? _cluster.Nodes.Select(node => node.Address.Address) : [], TimeProvider.System.GetUtcNow()),
         };
         _transport = new SocketTransport(_cluster, _driver, transport, TimeProvider.System, NullLogger.Instance);
     }
@@ -50,7 +57,7 @@ public sealed class SecureLab : IAsyncLifetime
         Keyspace = "kask",
         Username = "holdfast",
         Password = Password,
-        Tls = new CqlTlsOptions { CertificateAuthorityPath = Path.Combine(_folder, "ca.pem") },
+        Tls = new CqlTlsOptions { CertificateAuthorityPath = Path.Combine(_folder, "ca.pem"), CheckHostName = _hasAddressesInCertificate },
     };
 
     public async ValueTask InitializeAsync()
@@ -71,5 +78,6 @@ public sealed class SecureLab : IAsyncLifetime
         await _transport.DisposeAsync();
         await _driver.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+        GC.SuppressFinalize(this);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Holdfast.Sessions;
 using Holdfast.Tests.Http;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Telemetry;
@@ -144,9 +145,9 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
-    public async Task A_client_that_goes_away_is_counted_as_499_and_not_as_our_failure()
+    public async Task A_client_that_goes_away_at_once_is_counted_as_499_and_not_as_our_failure()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(time: new FakeTimeProvider(TimeProvider.System.GetUtcNow()));
         var arrived = new TaskCompletionSource();
         server.Store.Intercept = async cancellationToken =>
         {
@@ -165,6 +166,43 @@ public sealed partial class MetricsTests
         Assert.Contains("\nhttp_requests_total{code=\"500\",method=\"GET\"} 0\n", metrics);
         Assert.Contains("\nholdfast_slo_requests_total{result=\"good\"} 0\n", metrics);
         Assert.DoesNotContain("ERROR", server.Log);
+    }
+
+    [Theory]
+    [InlineData("GET", "read")]
+    [InlineData("POST", "write")]
+    [InlineData("DELETE", "delete")]
+    public async Task A_client_that_gives_up_on_a_silent_storage_is_counted_as_our_failure(string method, string operation)
+    {
+        FakeTimeProvider time = new(TimeProvider.System.GetUtcNow());
+        await using var server = await TestServer.StartAsync(time: time);
+        string metrics = string.Empty;
+
+        // Nothing tells when the server has noticed the reset. A write whose answer came earlier counts as served, and is sent again.
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                var (arrived, answered) = (new TaskCompletionSource(), new TaskCompletionSource());
+                server.Store.Intercept = async cancellationToken =>
+                {
+                    arrived.TrySetResult();
+                    await answered.Task.WaitAsync(cancellationToken);
+                    return WriteResult.Ok;
+                };
+                var client = await RawClient.ConnectAsync(server.Address);
+                await client.SendAsync(method, Target, method == "POST" ? [1] : null);
+                await arrived.Task;
+                time.Advance(TimeSpan.FromSeconds(2.5));
+                client.Reset();
+                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+                answered.SetResult();
+                return (metrics = await ScrapeAsync(server)).Contains($"\nhttp_request_duration_seconds_count{{code=\"503\",method=\"{method}\"}} ");
+            },
+            "a 503");
+        metrics = await ScrapeAsync(server);
+        Assert.Matches("\nholdfast_slo_requests_total{result=\"error\"} [1-9]", metrics);
+        Assert.Matches($"\nholdfast_storage_failures_total{{operation=\"{operation}\",reason=\"unavailable\"}} [1-9]", metrics);
+        await Eventually.TrueAsync(() => server.Log.Contains("the client gave up before the storage answered"), "its log line");
     }
 
     [Fact]
