@@ -18,13 +18,6 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
     /// <summary>It only moves forward.</summary>
     public ServicePhase Phase => _phase;
 
-    /// <summary>Whether the storage has answered since the start. It stays true through an outage and through the drain.</summary>
-    public bool HasBeenReady
-    {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
-    }
-
     /// <summary>The result of the last check of the storage.</summary>
     public bool IsStorageReady => Probe.Health.IsHealthy;
 
@@ -85,7 +78,6 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, Ti
         var becomesReady = isStarting && storage.CanRead;
         if (becomesReady)
         {
-            HasBeenReady = true;
             Interlocked.CompareExchange(ref _phase, ServicePhase.Ready, ServicePhase.Starting);
             logger.Ready();
         }

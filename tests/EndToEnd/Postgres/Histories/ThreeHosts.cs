@@ -46,9 +46,16 @@ internal sealed class ThreeHosts : IAsyncDisposable
             Path.Combine(first.Data, "postgresql.conf"),
             $"\nwal_log_hints = on\nsynchronous_commit = {commitLevel}\nsynchronous_standby_names = 'ANY 1 (db0, db1, db2)'\n"
         );
+
+        // A copy inherits its source's name. Once it is the primary, that is its only name for an instance that starts later.
         await first.RestartWithAsync("cluster_name = 'db0'");
-        hosts._servers.Add(await first.AddStandbyAsync("db1"));
-        hosts._servers.Add(await first.AddStandbyAsync("db2"));
+        foreach (var host in new[] { 1, 2 })
+        {
+            hosts._servers.Add(await first.AddStandbyAsync($"db{host}"));
+            await hosts[host].RestartWithAsync($"cluster_name = 'db{host}'");
+            await hosts.FollowAsync(host);
+        }
+
         return hosts;
     }
 
