@@ -173,17 +173,22 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(false, "s:")]
-    [InlineData(false, "other:")]
-    [InlineData(true, "other:")]
-    public async Task A_usual_write_and_a_delete_are_one_call_of_the_store_each(bool isPlain, string prefix)
+    [InlineData(false, "s:", 1)]
+    [InlineData(false, "other:", 1)]
+    [InlineData(true, "other:", 2)]
+    public async Task A_usual_write_is_one_call_of_the_store_and_only_Kasks_table_needs_two_for_a_delete(
+        bool isPlain,
+        string prefix,
+        int callsOfDelete
+    )
     {
         var (service, store) = Instance(isPlain, prefix);
 
         await WriteAsync(service);
+        Assert.Equal(1, store.Calls);
         await service.DeleteAsync(s_key, Condition.Always, "a test");
 
-        Assert.Equal(2, store.Calls);
+        Assert.Equal(1 + callsOfDelete, store.Calls);
     }
 
     [Fact]
