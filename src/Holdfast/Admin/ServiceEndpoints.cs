@@ -30,13 +30,13 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
     public PeerWatch? Peers { get; set; }
 
     /// <remarks>
-    /// Kask listens only after it has logged in to Cassandra, so its pods take this path on the main port for their readiness. An early
-    /// 200 would let a rollout with a wrong password replace all good pods.
+    /// Kask listens only after it has logged in to Cassandra, so its pods take this path on the main port for their readiness. There
+    /// it has the status of <c>/readyz</c>. An early 200 would let a rollout with a wrong password replace all good pods.
     /// </remarks>
-    public Task HealthAsync(HttpContext context)
+    public async Task HealthAsync(HttpContext context)
     {
-        var isTooEarly = options.Service.ReplacesKask && !health.HasBeenReady && !isAdmin(context);
-        return SendAsync(context, isTooEarly ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK, ProblemDetails.Json, _health);
+        var isWell = !options.Service.ReplacesKask || isAdmin(context) || (await health.CheckAsync()).IsReady;
+        await SendAsync(context, isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, ProblemDetails.Json, _health);
     }
 
     public async Task ReadyAsync(HttpContext context)

@@ -20,8 +20,7 @@ internal static class KaskCommandLine
     /// its own, and users would be logged out whenever they reach another pod.
     /// </summary>
     public static string? FindObstacle(LoadedConfiguration configuration) =>
-        configuration.Options is { Service.ReplacesKask: true, Storage.Engine: StorageEngine.Embedded }
-        && !configuration.SourceOf("storage.engine").IsExplicit
+        configuration.Options.Service.ReplacesKask && configuration.SourceOf("storage.engine") == SettingSource.Default
             ? "without a command, Holdfast takes Kask's place, but the file has no section 'cassandra': add that, "
                 + "or run 'holdfast serve --config FILE' for the embedded store."
             : null;
