@@ -44,6 +44,8 @@ public sealed class CommandLinePageTests
             Its JSON has those fields that have a value: `state`, `summary`, `notes`, `database`, `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by`
             and `failedAt`.
 
+            `holdfast --config FILE`, without a command, is Kask's command line. It serves as `serve` does, [in a way that fits Kask's pods](../operate/replace-kask.md).
+
             ## Options of several commands
 
             Give a command the same `--port`, `--data` or `--config` as `serve`. It then finds `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
