@@ -63,8 +63,8 @@ public sealed class KaskPodTests(KaskPodTests.Lab lab) : IClassFixture<KaskPodTe
         await using var other = await KaskPod.StartAsync(Settings, s_patient);
         await Task.WhenAll(stopped.UntilReadyAsync(), other.UntilReadyAsync());
 
-        Assert.False(await StoppedPod.IsLogoutUndoneAsync(stopped, other, "enwiki:MWSession:kept", isConnectionNew: false));
-        Assert.False(await StoppedPod.IsLogoutUndoneAsync(stopped, other, "enwiki:MWSession:new", isConnectionNew: true));
+        Assert.False(await StoppedPod.IsLogoutUndoneAsync(stopped, other, "enwiki:MWSession:kept", WaitingPlace.OpenConnection));
+        Assert.False(await StoppedPod.IsLogoutUndoneAsync(stopped, other, "enwiki:MWSession:new", WaitingPlace.NewConnection));
     }
 
     public sealed class Lab() : SecureLab(hasAddressesInCertificate: false);

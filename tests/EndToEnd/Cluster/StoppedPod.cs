@@ -5,6 +5,18 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Cluster;
 
+/// <summary>Where a request waits while its pod stands still.</summary>
+internal enum WaitingPlace
+{
+    OpenConnection,
+
+    /// <summary>MediaWiki connects for each page.</summary>
+    NewConnection,
+
+    /// <summary>The sidecar stands still too, and passes the request on when the pod goes on.</summary>
+    Sidecar,
+}
+
 /// <summary>A page saves a session through a pod that stands still, while its user logs out through another pod.</summary>
 internal static class StoppedPod
 {
@@ -14,9 +26,10 @@ internal static class StoppedPod
     /// <param name="stopped">Gets the save.</param>
     /// <param name="other">Gets the logout.</param>
     /// <param name="key">Of the session.</param>
-    /// <param name="isConnectionNew">MediaWiki connects for each page, and a sidecar keeps its connections.</param>
-    public static async Task<bool> IsLogoutUndoneAsync(KaskPod stopped, KaskPod other, string key, bool isConnectionNew)
+    /// <param name="place">Where the save waits.</param>
+    public static async Task<bool> IsLogoutUndoneAsync(KaskPod stopped, KaskPod other, string key, WaitingPlace place)
     {
+        var isConnectionNew = place == WaitingPlace.NewConnection;
         using HttpClient http = new();
         Uri session = new(other.Sessions, $"./{key}");
         using var login = await http.PostAsync(session, new StringContent("logged in"));
@@ -27,10 +40,11 @@ internal static class StoppedPod
         HoldfastProcess.Signal(stopped.Process.Id, HoldfastProcess.SigStop);
         await (isConnectionNew ? page.ConnectAsync(stopped.Root.Host, stopped.Root.Port) : Task.CompletedTask);
         var save = $"POST {session.AbsolutePath} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 4\r\n\r\nlate";
-        await page.GetStream().WriteAsync(Encoding.ASCII.GetBytes(save));
+        await page.GetStream().WriteAsync(Encoding.ASCII.GetBytes(place == WaitingPlace.Sidecar ? "" : save));
         await Task.Delay(s_standstill, TimeProvider.System);
         using var logout = await http.DeleteAsync(session);
         HoldfastProcess.Signal(stopped.Process.Id, HoldfastProcess.SigCont);
+        await page.GetStream().WriteAsync(Encoding.ASCII.GetBytes(place == WaitingPlace.Sidecar ? save : ""));
 
         using StreamReader answer = new(page.GetStream());
         Assert.Equal(HttpStatusCode.NoContent, logout.StatusCode);

@@ -115,6 +115,7 @@ internal sealed record NodeFiles(RunOptions Options, IReadOnlyList<string> Seeds
     private string Security() =>
         $"""
             authenticator: PasswordAuthenticator
+            authorizer: {(Options.IsAsWikimedia ? "CassandraAuthorizer" : "AllowAllAuthorizer")}
             client_encryption_options:
               enabled: true
               optional: false

@@ -50,7 +50,11 @@ internal sealed class RealCluster : IDisposable
             {
                 Username = "kask",
                 Password = RandomNumberGenerator.GetHexString(24) + "x", // never a number in YAML
-                Tls = new CqlTlsOptions { CertificateAuthorityPath = Path.Combine(options.Work, "ca.pem") },
+                Tls = new CqlTlsOptions
+                {
+                    CertificateAuthorityPath = Path.Combine(options.Work, "ca.pem"),
+                    CheckHostName = !options.IsAsWikimedia,
+                },
             };
         }
     }
@@ -99,7 +103,7 @@ internal sealed class RealCluster : IDisposable
         {
             using X509Certificate2 certificate = LabCertificates.Make(
                 _options.Work,
-                Nodes.Select(node => node.Address),
+                _options.IsAsWikimedia ? [] : Nodes.Select(node => node.Address),
                 TimeProvider.System.GetUtcNow()
             );
             await File.WriteAllBytesAsync(
@@ -127,6 +131,21 @@ internal sealed class RealCluster : IDisposable
             "nodes that take clients and see each other"
         );
 
+    public async Task<CqlCluster> ConnectAsAdminAsync()
+    {
+        CqlClusterOptions client = Client with
+        {
+            Username = "cassandra",
+            Password = "cassandra",
+            Deadline = TimeSpan.FromSeconds(60),
+        };
+        CqlCluster admin = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
+        admin.Start();
+        using CancellationTokenSource patience = Eventually.CancelAtLimit();
+        await SchemaInstaller.ReachAsync(admin, TimeProvider.System, patience.Token);
+        return admin;
+    }
+
     public void Dispose()
     {
         foreach (CassandraNode node in Nodes)
@@ -143,16 +162,8 @@ internal sealed class RealCluster : IDisposable
             () => Nodes.Any(node => node.Log.Contains("Created default superuser role", StringComparison.Ordinal)),
             "the first role of Cassandra"
         );
-        CqlClusterOptions client = Client with
-        {
-            Username = "cassandra",
-            Password = "cassandra",
-            Deadline = TimeSpan.FromSeconds(60),
-        };
-        await using CqlCluster admin = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);
-        admin.Start();
+        await using CqlCluster admin = await ConnectAsAdminAsync();
         using CancellationTokenSource patience = Eventually.CancelAtLimit();
-        await SchemaInstaller.ReachAsync(admin, TimeProvider.System, patience.Token);
         string replicas = string.Join(", ", DataCenters.Select(name => $"'{name}': 3"));
 
         // In this order: at first a role has one replica, maybe in the other data centre, and CREATE ROLE needs a local one.

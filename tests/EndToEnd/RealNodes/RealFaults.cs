@@ -7,8 +7,8 @@ namespace Holdfast.Acceptance.RealNodes;
 
 /// <summary>Does the faults of a scene to real nodes.</summary>
 /// <param name="cluster">The nodes.</param>
-/// <param name="instance">Answers <c>ok-to-stop</c>.</param>
-internal sealed class RealFaults(RealCluster cluster, HoldfastProcess instance)
+/// <param name="instance">Answers <c>ok-to-stop</c>; null if no scene asks first.</param>
+internal sealed class RealFaults(RealCluster cluster, HoldfastProcess? instance)
 {
     /// <summary>Returns when every fault is over.</summary>
     /// <returns>The wrong answers of <c>ok-to-stop</c>.</returns>
@@ -21,7 +21,7 @@ internal sealed class RealFaults(RealCluster cluster, HoldfastProcess instance)
             if (scene.AsksFirst)
             {
                 string host = cluster.Named(fault.Nodes).Single().Address.ToString();
-                Task asking = InstanceCalls.CommandAsync(instance, 0, "ok-to-stop", host, "--wait", "5m");
+                Task asking = InstanceCalls.CommandAsync(instance!, 0, "ok-to-stop", host, "--wait", "5m");
                 if (await Task.WhenAny(before, asking) == asking && asking.IsCompletedSuccessfully)
                 {
                     wrong.Add($"ok-to-stop cleared {fault.Nodes} while the node before it was down or blind");

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Holdfast.Acceptance.RealNodes.Wikimedia;
 using Holdfast.Cassandra.Tests;
 using Xunit;
 
@@ -18,20 +19,17 @@ public sealed partial class RealNodesTests
         RunOptions? options = RunOptions.FromEnvironment();
         Assert.SkipWhen(options is null, "tests/real-cassandra runs this test");
         RunReport report = new(options);
-        using RealCluster cluster = new(options);
         try
         {
-            RunClock.Say($"starting {cluster.Nodes.Count} nodes");
-            await cluster.StartAsync();
-            string nodes = options.HasTwoDataCenters ? "six nodes in two data centres" : "three nodes";
-            string security = options.IsSecure ? "with password and TLS" : "without password or TLS";
-            report.Note($"{cluster.Nodes[0].Versions}, {nodes}, {security}, on {Environment.ProcessorCount} processors.");
-            if (options.Steps.Contains("contract"))
+            if (options.Steps.Any(step => step != ReplaceKaskScene.Name))
             {
-                await RunContractAsync(options, cluster, report);
+                await UseOneClusterAsync(options with { Steps = [.. options.Steps.Except([ReplaceKaskScene.Name])] }, report);
             }
 
-            await PlayScenesAsync(options, cluster, report);
+            if (options.Steps.Contains(ReplaceKaskScene.Name))
+            {
+                await ReplaceKaskScene.PlayAsync(options, report);
+            }
         }
         finally
         {
@@ -39,6 +37,23 @@ public sealed partial class RealNodesTests
         }
 
         Assert.True(report.Problems.Count == 0, string.Join('\n', report.Problems));
+    }
+
+    /// <summary>The contract suite and the scenes of <see cref="Scene.All"/> share their nodes.</summary>
+    private static async Task UseOneClusterAsync(RunOptions options, RunReport report)
+    {
+        using RealCluster cluster = new(options);
+        RunClock.Say($"starting {cluster.Nodes.Count} nodes");
+        await cluster.StartAsync();
+        string nodes = options.HasTwoDataCenters ? "six nodes in two data centres" : "three nodes";
+        string security = options.IsSecure ? "with password and TLS" : "without password or TLS";
+        report.Note($"{cluster.Nodes[0].Versions}, {nodes}, {security}, on {Environment.ProcessorCount} processors.");
+        if (options.Steps.Contains("contract"))
+        {
+            await RunContractAsync(options, cluster, report);
+        }
+
+        await PlayScenesAsync(options, cluster, report);
     }
 
     private static async Task RunContractAsync(RunOptions options, RealCluster cluster, RunReport report)

@@ -10,6 +10,9 @@ internal sealed record RunOptions(string Home, string Work)
     /// <summary>Clients need a password and TLS.</summary>
     public bool IsSecure { get; init; }
 
+    /// <summary>The certificates have no addresses, and a role needs grants.</summary>
+    public bool IsAsWikimedia { get; init; }
+
     public bool HasPlainKeys { get; init; }
 
     public bool HasAtomicKeys { get; init; }
