@@ -1,4 +1,5 @@
 using Holdfast.Postgres;
+using Holdfast.Postgres.Hosts;
 using Holdfast.Sessions;
 using Xunit;
 using static Holdfast.Sessions.Contract.EntryCalls;
@@ -18,6 +19,8 @@ internal sealed class UserLedger(ThreeHosts hosts) : IAsyncDisposable
     {
         if (_writer?.Host != hosts.Primary)
         {
+            // An instance waits as long after it has seen a standby follow a new primary, so that the others have learned of it.
+            await Task.Delay(Election.Lease, TimeProvider.System);
             await DisposeAsync();
             _writer = (hosts.Primary, await Stores.OpenAsync(RealPostgres.UrlOf(hosts[hosts.Primary].Address)));
         }
