@@ -37,7 +37,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(20_970_154_073)] // a request that hangs goes to each coordinator in turn, without a further wait
     [InlineData(21_040_174_494)] // the trial of a range has enough time left for a slow response
     [InlineData(21_040_184_059)] // one slow coordinator that is alone in service is not a slow cluster
-    [InlineData(21_050_174_490)] // requests that hang leave half of the retry budget to requests that failed
+    [InlineData(21_050_174_490)] // while tokens are scarce, they go to a coordinator that serves
     [InlineData(22_713_184_495)] // a failing write waits for a coordinator on probation that is full
     [InlineData(22_713_185_502)] // a request that hangs reaches several coordinators out of service before its deadline
     [InlineData(23_235_754_662)] // a few very late responses do not prevent second attempts
@@ -48,7 +48,13 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(24_785_234_816)] // no request gives up while a host that accepts connections has not answered yet
     [InlineData(24_785_235_217)] // a request that hangs is sent again when half of its time is over, and when its coordinator serves the range again
     [Trait(TestRun.Trait, TestRun.Long)]
-    public void A_schedule_that_once_hurt_somebody_does_so_no_more(ulong seed) => Assert.Empty(Course.Run(seed).Violations);
+    public void A_schedule_that_once_hurt_somebody_does_so_no_more(ulong seed)
+    {
+        Course course = Course.Run(seed);
+        output.WriteLine(course.ToString());
+        output.WriteLine("   " + string.Join(Environment.NewLine + "   ", course.Violations.Take(3)));
+        Assert.Empty(course.Violations);
+    }
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]

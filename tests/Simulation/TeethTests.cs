@@ -32,7 +32,7 @@ public sealed class TeethTests(ITestOutputHelper output)
         ["preparing again"] = ("statements are forgotten everywhere", options => options with { PreparesMax = 0 }),
         ["second attempts"] = ("paused", options => options with { SpeculativeDelayMin = null }),
         ["waiting"] = ("everybody refuses for a second", options => options with { QueueRequests = false }),
-        ["fast reconnects"] = ("everybody loses power", With(health => health with { ReconnectInNeed = TimeSpan.FromHours(1) })),
+        ["fast reconnects"] = ("everybody resets its connections", With(health => health with { ReconnectInNeed = TimeSpan.FromHours(1) })),
         ["heartbeats"] = ("loses power", options => options with { HeartbeatInterval = TimeSpan.FromHours(1) }),
         ["topology from nodes in service"] = ("a reimaged host that sees nobody is left alone", options => options with { TopologyFrom = Enum.GetValues<CoordinatorState>() }),
     };

@@ -82,6 +82,7 @@ internal static class IncidentCatalog
         new("the other data centre is lost", FaultPlan.Of(new PlannedFault(Seconds(5), "kill", "codfw", "for=30s"), new PlannedFault(Seconds(50), "cut-dc", "codfw", "for=20s"))) { Site = s_busy, Lasts = Minutes(2) },
         new("a host is reimaged", At(5, "reimage", "eqiad-1", "down=20s")) { Site = s_busy, Lasts = Minutes(3), Bars = [Bars.EvenAtLast()] },
         new("everybody refuses for a second", At(5, "overloaded", "eqiad", "share=100%", "for=1200ms")) { Site = s_busy, Lasts = Seconds(30) },
+        new("everybody resets its connections", At(5, "reset", "eqiad", "share=100%", "for=8s")) { Site = s_busy, Lasts = Seconds(30), MayFail = true },
         new("everybody is restarted", At(5, "reboot", "eqiad", "down=10s")) { Site = s_busy, Lasts = Minutes(2.5), MayFail = true },
         new("everybody loses power", At(5, "power-loss", "eqiad", "for=20s")) { Site = s_busy, Lasts = Minutes(2.5), MayFail = true },
         new("everybody is blind to some", new FaultPlan([.. Enumerable.Range(1, 6).Select(i =>

@@ -30,6 +30,12 @@ internal sealed class SiteJudge(LabCluster cluster, VerdictTimeline verdicts, bo
     /// </summary>
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(2);
 
+    /// <summary>After so long without a quorum, requests fail at once.</summary>
+    private static readonly TimeSpan s_longOutage = TimeSpan.FromSeconds(10);
+
+    /// <summary>They may still do so for this long after the recovery.</summary>
+    private static readonly TimeSpan s_afterLongOutage = TimeSpan.FromSeconds(1);
+
     /// <summary>How exactly moments are known: what could be served has to have been so for this long before and after.</summary>
     public TimeSpan Slack { get; init; }
 
@@ -84,6 +90,11 @@ internal sealed class SiteJudge(LabCluster cluster, VerdictTimeline verdicts, bo
 
     private string? NeedlessBecause(in Question question, TimeSpan began, TimeSpan ended)
     {
+        if (!verdicts.AnyServesAtTimes(Local, question, began - s_longOutage + Slack, began - s_afterLongOutage - Slack))
+        {
+            return null;
+        }
+
         return verdicts.AnyServesThroughout(Local, question, began - Slack, ended + Slack) ? "a coordinator could have served it all the while"
             : ended - began < s_patience && verdicts.AnyServesThroughout(Local, question, began - s_recently - Slack, began + Slack) ? "it could have waited"
             : verdicts.AnyServesThroughout(Local, question, ended - s_recovery - Slack, ended + Slack) ? "a coordinator could have served it at last"
