@@ -122,6 +122,9 @@ internal sealed class Coordinator(HostInfo host, CoordinatorPool pool, ProtocolV
     /// <summary>Whether it answers promptly.</summary>
     public Promptness Promptness { get; } = new();
 
+    /// <summary>Whether it serves reads and writes at present.</summary>
+    public LatestOutcomes Latest { get; } = new();
+
     /// <summary>Computes <see cref="InFlightMax"/>.</summary>
     public InFlightLimit Limit { get; } = new(options.Deadline);
 

@@ -43,6 +43,7 @@ internal sealed class CoordinatorPool(
     private TimeSpan _slowUntil;
     private TimeSpan? _unservedSince;
     private TimeSpan _paused;
+    private int _probeTurn;
     private bool _closed;
 
     public ClusterHealth Health { get; } = new(connections.Cluster.Health, random);
@@ -126,6 +127,16 @@ internal sealed class CoordinatorPool(
         foreach (Coordinator coordinator in All)
         {
             Health.DownEvent(coordinator.Id, core.Now);
+        }
+    }
+
+    /// <summary>Probes one coordinator in service at once, each in its turn.</summary>
+    public void HurryOneProbe()
+    {
+        Coordinator[] idle = Array.FindAll(All, static coordinator => coordinator is { State: CoordinatorState.Up, IsProbing: false });
+        if (idle.Length > 0)
+        {
+            Health.DownEvent(idle[(_probeTurn++ & int.MaxValue) % idle.Length].Id, core.Now);
         }
     }
 

@@ -32,6 +32,15 @@ internal sealed class DataCenters
     /// <summary>When nothing has been served for this long, missing connections are opened without their usual pause.</summary>
     private static readonly TimeSpan s_reconnectAfter = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>When nothing has been served for this long, one local probe tests whether only writes stall. It ends before the next step.</summary>
+    private static readonly TimeSpan s_probeLocalAfter = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Then the other data centres are probed once. Their responses arrive before the local one counts as lost.</summary>
+    private static readonly TimeSpan s_probeRemoteAfter = TimeSpan.FromMilliseconds(700);
+
+    /// <summary>While the remote data centre in use serves nothing, the local one is probed this often, to serve within a second of its return.</summary>
+    private static readonly TimeSpan s_probeLostEvery = TimeSpan.FromMilliseconds(400);
+
     /// <summary>If two calls of <see cref="Maintain"/> are further apart than this, the process was paused and could receive nothing.</summary>
     private static readonly TimeSpan s_gapMax = TimeSpan.FromMilliseconds(200);
 
@@ -46,6 +55,10 @@ internal sealed class DataCenters
     private TimeSpan _maintainedAt;
     private TimeSpan? _startedAt;
     private bool _hasServed;
+
+    /// <summary>For how long nothing had been served locally at the last call of <see cref="Maintain"/>.</summary>
+    private TimeSpan _wasUnservedFor;
+    private TimeSpan _probeLostAt;
 
     /// <param name="core">The lock, and its clock.</param>
     /// <param name="options">Set by the operator.</param>
@@ -89,6 +102,18 @@ internal sealed class DataCenters
 
     /// <summary>Quorum probes since the start.</summary>
     public long ProbesSent => _probes.Sum(probes => probes.Sent);
+
+    /// <summary>True if no coordinator of any data centre has reached a quorum for this long.</summary>
+    public bool AreUnservedFor(TimeSpan time)
+    {
+        bool isUnserved = Local.UnservedFor >= time;
+        for (int i = 0; isUnserved && i < Remote.Count; i++) // no lambda, because every request comes here
+        {
+            isUnserved = Remote[i].UnservedFor >= time;
+        }
+
+        return isUnserved;
+    }
 
     public Coordinator? Find(HostId id) => All.Select(pool => pool.Find(id)).FirstOrDefault(found => found is not null);
 
@@ -179,14 +204,7 @@ internal sealed class DataCenters
             pool.ServesSince = Serves(pool) ? pool.ServesSince ?? now : null;
         }
 
-        if (Local.UnservedFor >= s_reconnectAfter)
-        {
-            foreach (CoordinatorPool pool in Remote.Where(pool => !HasServedSinceLoss(pool)))
-            {
-                pool.HurryProbes(); // it may have been lost at the same time
-            }
-        }
-
+        HurryProbes(now);
         bool isUnserved = InUse.UnservedFor >= (_hasServed ? s_lostAfter : s_lostAtStartAfter) && !InUse.IsSlow;
         if (InUse == Local)
         {
@@ -201,16 +219,37 @@ internal sealed class DataCenters
             return true;
         }
 
-        if (InUse.UnservedFor >= s_reconnectAfter)
-        {
-            Local.HurryProbes();
-        }
-
         _localServesSince = Local.UpCount > 0 && Local.UpCount * 2 >= Local.All.Length ? _localServesSince ?? now : null;
         CoordinatorPool? other = _localServesSince is { } since && (isUnserved || (now - since >= s_hintsTake && Serves(Local))) ? Local
             : isUnserved || !Remote.Contains(InUse) ? FindSuccessor() : null;
         InUse = other ?? InUse;
         return other is not null;
+    }
+
+    /// <summary>Sends the probes that the choice needs. They are few, because all data centres may be stalled by their load.</summary>
+    private void HurryProbes(TimeSpan now)
+    {
+        (TimeSpan before, _wasUnservedFor) = (_wasUnservedFor, Local.UnservedFor);
+        if (InUse == Local && Remote.Count > 0 && HasJustPassed(s_probeLocalAfter))
+        {
+            Local.HurryOneProbe();
+        }
+
+        if (HasJustPassed(s_probeRemoteAfter))
+        {
+            foreach (CoordinatorPool pool in Remote.Where(pool => !HasServedSinceLoss(pool)))
+            {
+                pool.HurryProbes(); // it may have been lost at the same time
+            }
+        }
+
+        if (InUse != Local && InUse.UnservedFor >= s_reconnectAfter && now >= _probeLostAt)
+        {
+            _probeLostAt = now + s_probeLostEvery;
+            Local.HurryProbes();
+        }
+
+        bool HasJustPassed(TimeSpan limit) => before < limit && _wasUnservedFor >= limit;
     }
 
     /// <summary>

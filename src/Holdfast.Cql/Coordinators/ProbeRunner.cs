@@ -21,6 +21,9 @@ internal sealed class ProbeRunner(
     /// <summary>Probes always use this level. A response of a single replica does not show that the coordinator reaches the others.</summary>
     private const ConsistencyLevel Level = ConsistencyLevel.LocalQuorum;
 
+    /// <summary>When no coordinator has served anything for this long, a failed probe is not repeated. The others have their own rounds.</summary>
+    private static readonly TimeSpan s_allFailAfter = TimeSpan.FromSeconds(2);
+
     /// <summary>Begins the rounds that are due and gives up the probes that are late.</summary>
     public void Tick()
     {
@@ -39,7 +42,7 @@ internal sealed class ProbeRunner(
     /// <summary>How many probes were sent since the start.</summary>
     public long Sent { get; private set; }
 
-    /// <summary>A coordinator out of service is probed for all replica sets. One that serves gets one probe for a hundred requests, and one probe while it is idle.</summary>
+    /// <summary>A coordinator out of service is probed for all replica sets. One that serves gets one probe for a hundred requests, and one probe while it is idle or its data centre serves nothing.</summary>
     private int Allowance(Coordinator coordinator)
     {
         if (coordinator.State != CoordinatorState.Up)
@@ -49,7 +52,7 @@ internal sealed class ProbeRunner(
 
         long attempts = coordinator.Served + coordinator.Failed - coordinator.AtLastProbe.Attempts;
         bool isIdle = coordinator.Served == coordinator.AtLastProbe.Served || core.Now - coordinator.LastResponse >= options.Health.ProbeIntervalMax;
-        return isIdle ? 1 : (int)Math.Min(int.MaxValue, attempts / options.Health.RequestsPerProbe);
+        return isIdle || pool.UnservedFor > TimeSpan.Zero ? 1 : (int)Math.Min(int.MaxValue, attempts / options.Health.RequestsPerProbe);
     }
 
     private void Begin(Coordinator coordinator, IReadOnlyList<ReplicaSetId> sets)
@@ -126,7 +129,7 @@ internal sealed class ProbeRunner(
         }
 
         // Is it the coordinator or the cluster? Another one is asked for the same key.
-        if (Other(round.Coordinator, failed.Set) is not { } other)
+        if (pool.UnservedFor >= s_allFailAfter || Other(round.Coordinator, failed.Set) is not { } other)
         {
             Judge(round, failed.Set, passedBy: null);
             return;

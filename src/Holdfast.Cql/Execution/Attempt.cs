@@ -29,6 +29,8 @@ internal sealed class Attempt(RequestExecutor executor) : PendingResponse, IPrep
 
     public ConsistencyLevel Level { get; private set; }
 
+    public RequestKind Kind { get; private set; }
+
     public ReplicaSetId Set { get; private set; }
 
     public TimeSpan Sent { get; private set; }
@@ -69,6 +71,7 @@ internal sealed class Attempt(RequestExecutor executor) : PendingResponse, IPrep
         Coordinator = coordinator;
         Connection = coordinator.Connection!;
         Level = request.Statement.Consistency;
+        Kind = request.Kind;
         Set = request.Set;
         Sent = now;
         Number = ++coordinator.Sent;

@@ -4,7 +4,7 @@ namespace Holdfast.Cql.Execution;
 /// <remarks>
 /// Such a write must not open the range's circuit. Reads would have to wait, and each read would close the circuit
 /// and release all writes again. The write is repeated after growing pauses instead. Not thread-safe.
-/// <para>A write is sent at most 11 times. Without these repeats, a short overload would fail logins.</para>
+/// <para>A write is sent at most 11 times, as far as the <see cref="AttemptBudget"/> allows. Without these repeats, a short overload would fail logins.</para>
 /// </remarks>
 internal sealed class FailingWrites
 {
@@ -29,13 +29,16 @@ internal sealed class FailingWrites
     {
         // As with an open circuit, requests stop waiting when the failure lasts. They would take the room of reads.
         TimeSpan last = plan.Deadline - (plan.Total / 8);
-        if (now >= last || now - Find(set, now)?.Since >= RangeCircuits<Request>.ParkFor)
+        if (now >= last || IsLasting(set, now))
         {
             return null;
         }
 
         return TimeSpan.Min(now + (s_firstPause * Math.Pow(2, pauses)), last);
     }
+
+    /// <summary>True if the range has failed all writes for so long that they wait no more.</summary>
+    public bool IsLasting(ReplicaSetId set, TimeSpan now) => now - Find(set, now)?.Since >= RangeCircuits<Request>.ParkFor;
 
     /// <summary>A write has failed for good.</summary>
     public void Failed(ReplicaSetId set, string reason, TimeSpan now) =>

@@ -16,6 +16,9 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
 
     private static readonly TimeSpan s_aboveLimitEvery = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Long enough to span the gap between two writes of a range on a quiet instance.</summary>
+    private static readonly TimeSpan s_rescueCountsFor = TimeSpan.FromSeconds(3);
+
     private int _roundRobin;
     private TimeSpan _aboveLimitAt;
     private int _stalledTurn;
@@ -71,6 +74,38 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
             ?? (all.Length == 0 ? null : Among(all, request, random.Next(all.Length), promptOnly));
     }
 
+    /// <summary>The least loaded coordinator whose latest responses show that it can serve the request; null if there is none.</summary>
+    public Coordinator? ServingRange(Request request)
+    {
+        Coordinator? best = null;
+        foreach (Coordinator candidate in dataCenters.InUse.All)
+        {
+            if (ServesRange(candidate, request) && (candidate.Weight > 0 || options.LastResort.Contains(candidate.State)) && candidate.TakesMore
+                && (best is null || candidate.Load.Cost < best.Load.Cost))
+            {
+                best = candidate;
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>Counts the connected coordinators, and those that have failed requests of this kind since the request began.</summary>
+    public (int Connected, int Failing) CountFailing(Request request)
+    {
+        (int connected, int failing) = (0, 0);
+        foreach (Coordinator coordinator in dataCenters.InUse.All)
+        {
+            if (coordinator.Connection is { IsReady: true })
+            {
+                connected++;
+                failing += coordinator.Latest.Of(request.Kind).FailsSince(request.Plan.Started) ? 1 : 0;
+            }
+        }
+
+        return (connected, failing);
+    }
+
     /// <summary>
     /// The coordinator that has worked on this request for the longest time; null if it is too early to ask any coordinator again. A
     /// coordinator may wait for a dead replica, and serve the next attempt without it.
@@ -119,6 +154,28 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// A stall may have begun with the request. So an older response counts only if it has rescued a request, which shows that the coordinator
+    /// differs from others.
+    /// </summary>
+    private static bool ServesRange(Coordinator candidate, Request request)
+    {
+        LatestOutcome range = candidate.Latest.Of(request.Kind, request.Set);
+        if (request.WasTried(candidate))
+        {
+            return range.ServedSent > request.LastSent;
+        }
+
+        TimeSpan began = request.Plan.Started;
+        if (range.FailsSince(began))
+        {
+            return range.ServedAt > request.LastSent;
+        }
+
+        TimeSpan lately = began - s_rescueCountsFor;
+        return range.ServedAt > began || range.RescuesSince(lately) || candidate.Latest.Of(request.Kind).RescuesSince(lately);
     }
 
     private Coordinator? Among(ReadOnlySpan<Coordinator> candidates, Request request, int start, bool promptOnly)

@@ -55,6 +55,23 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
     /// <summary>Attempts that were sent so far.</summary>
     public int Attempts { get; set; }
 
+    /// <summary>Those of the <see cref="Attempts"/> that may have reached replicas. Each one after the first needs the budget.</summary>
+    public int CostlyAttempts { get; set; }
+
+    /// <summary>The budget that has paid for its newest attempt; null if none has.</summary>
+    public AttemptBudget? PaidBy { get; set; }
+
+    /// <summary>True if the budget has refused it an attempt since the last one was sent.</summary>
+    public bool LacksBudget { get; set; }
+
+    /// <summary>When the newest attempt was sent.</summary>
+    public TimeSpan LastSent { get; set; }
+
+    /// <summary>True if it began during a <see cref="LongOutage"/>.</summary>
+    public bool IsInLongOutage { get; set; }
+
+    public RequestKind Kind { get; private set; }
+
     public ReplicaSetId Set { get; set; }
 
     public RequestState State { get; set; }
@@ -119,6 +136,9 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Values = values;
         Token = token;
         Timestamp = timestamp;
+        Kind = statement.Consistency.IsLocal()
+            ? timestamp is null ? RequestKind.LocalRead : RequestKind.LocalWrite
+            : timestamp is null ? RequestKind.GlobalRead : RequestKind.GlobalWrite;
         State = RequestState.New;
     }
 
@@ -306,6 +326,11 @@ internal sealed class Request : IValueTaskSource<CqlResult>, IWaiter, IDeferredA
         Statement = null!;
         Caller = null;
         Attempts = 0;
+        CostlyAttempts = 0;
+        PaidBy = null;
+        LacksBudget = false;
+        LastSent = default;
+        IsInLongOutage = false;
         Values = null!;
         _valueBytes.Free();
         Out.Clear();

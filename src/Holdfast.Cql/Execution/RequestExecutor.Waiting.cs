@@ -27,7 +27,7 @@ internal sealed partial class RequestExecutor
 
         if (_loadBalancing.IsAnyFull(request))
         {
-            if (!Waiting.TryDelay(request, budget: null))
+            if (!Waiting.TryDelay(request, Awaited.Room))
             {
                 Complete(request, CqlOutcome.Overloaded, "every coordinator has as many requests as it takes");
             }
@@ -59,7 +59,7 @@ internal sealed partial class RequestExecutor
     /// <summary>Repeats a failing write later. See <see cref="FailingWrites"/>.</summary>
     private void Pause(Request request)
     {
-        if (Waiting.TryPause(request, _policy.Budget))
+        if (Waiting.TryPause(request))
         {
             if (_loadBalancing.Pick(request) is null)
             {
@@ -76,10 +76,58 @@ internal sealed partial class RequestExecutor
     private bool TryWaitForRoom(Request request) =>
         request.WriteErrors < FailingWrites.AtOnceMax
         && _loadBalancing.IsAnyFull(request, orLastResort: true)
-        && Waiting.TryDelay(request, budget: null);
+        && Waiting.TryDelay(request, Awaited.Room);
 
-    private void Wait(Request request)
+    /// <summary>A coordinator could be asked, but the budget does not allow it now.</summary>
+    private void WaitForBudget(Request request)
     {
+        _telemetry.BudgetRefusals += request.LacksBudget ? 0 : 1;
+        request.LacksBudget = true;
+        if (request.Out.Count > 0)
+        {
+            Speculate(request);
+        }
+        else if (request.IsTrial && Waiting.IsOpen(request.Set, request.Statement.Consistency))
+        {
+            Wait(request, isUndecided: true); // a newer request is the next trial
+        }
+        else if (request.IsInLongOutage || IsOneOfManyFailingWrites(request) || !Waiting.TryDelay(request, Awaited.NextAttempt))
+        {
+            Fail(request);
+        }
+    }
+
+    /// <summary>
+    /// When writes have failed for long, the failures of other writes stand for the attempts that this one does not get. After a short wait, two
+    /// failing coordinators are enough, because one sick node does not explain them.
+    /// </summary>
+    private bool IsOneOfManyFailingWrites(Request request)
+    {
+        if (!request.FailsAsWrite || !Waiting.DoWritesKeepFailing(request.Set))
+        {
+            return false;
+        }
+
+        (int connected, int failing) = _loadBalancing.CountFailing(request);
+        bool hasWaited = _core.Now - request.Plan.Started >= RangeCircuits<Request>.LateWaitMin;
+        return failing >= Math.Min(connected, FailingWrites.AtOnceMax) || (hasWaited && failing > 1);
+    }
+
+    /// <summary>Queues a request for its range.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="isUndecided">True if a coordinator that was not asked may serve the range.</param>
+    private void Wait(Request request, bool isUndecided = false)
+    {
+        if (request.IsInLongOutage)
+        {
+            if (request.Out.Count == 0)
+            {
+                Fail(request);
+            }
+
+            return;
+        }
+
         if (!request.Statement.WaitsInOutage)
         {
             Complete(request, CqlOutcome.Unavailable, "nobody can serve the range");
@@ -87,7 +135,7 @@ internal sealed partial class RequestExecutor
         }
 
         List<Request> failed = [];
-        if (!Waiting.TryEnter(request, failed, isUndecided: request.Out.Count > 0 || _dataCenters.InUse.IsConnecting))
+        if (!Waiting.TryEnter(request, failed, isUndecided || request.Out.Count > 0 || _dataCenters.InUse.IsConnecting))
         {
             Fail(request);
         }

@@ -22,6 +22,7 @@ internal sealed partial class RequestExecutor
     private readonly AttemptTable _attempts;
     private readonly SpeculativeExecutionPolicy _speculation;
     private readonly RetryPolicy _policy;
+    private readonly LongOutage _longOutage = new();
     private readonly List<Request> _due = [];
     private readonly List<Request> _over = [];
     private long _bytes;
@@ -34,10 +35,10 @@ internal sealed partial class RequestExecutor
         _dataCenters = dataCenters;
         _loadBalancing = new LoadBalancingPolicy(core, options, dataCenters, random);
         _telemetry = telemetry;
-        Waiting = new RequestQueue(core, options, dataCenters, telemetry);
+        _policy = new RetryPolicy(options);
+        Waiting = new RequestQueue(core, options, dataCenters, _policy, telemetry);
         _contradictions = new Contradictions(core, telemetry);
         _attempts = new AttemptTable(this, core, options.Keyspace);
-        _policy = new RetryPolicy(options);
         _speculation = new SpeculativeExecutionPolicy(core, options, dataCenters, _loadBalancing, this, _policy, telemetry);
     }
 
@@ -57,13 +58,14 @@ internal sealed partial class RequestExecutor
     public bool NeedsCoordinators => Waiting.OpenCircuits > 0 || _speculation.IsHanging;
 
     /// <summary>Retries that the budget allows now.</summary>
-    public double RetriesLeft => _policy.Budget.Remaining(_core.Now);
+    public double RetriesLeft => _policy.Remaining(_core.Now);
 
     /// <summary>A new request.</summary>
     public void Begin(Request request)
     {
         TimeSpan now = _core.Now;
-        request.Started(now, _options.Deadline);
+        request.IsInLongOutage = _options.QueueRequests && _dataCenters.AreUnservedFor(LongOutage.After);
+        request.Started(now, request.IsInLongOutage ? TimeSpan.Min(_options.Deadline, LongOutage.Deadline) : _options.Deadline);
         _bytes += request.ValueBytes.Length;
         if (++Requests > _options.RequestsMax || _bytes > _options.RequestBytesMax || IsClosed)
         {
@@ -77,10 +79,15 @@ internal sealed partial class RequestExecutor
             return;
         }
 
-        _policy.Request(now);
         request.Set = SetOf(request);
         request.State = RequestState.Running;
-        if (!Waiting.IsOpen(request.Set, request.Statement.Consistency))
+        string? rejection = request.IsInLongOutage ? _longOutage.Reject(request, now) : null;
+        _policy.Request(request, isSent: rejection is null, now);
+        if (rejection is not null)
+        {
+            Complete(request, CqlOutcome.Unavailable, rejection);
+        }
+        else if (request.IsInLongOutage || !Waiting.IsOpen(request.Set, request.Statement.Consistency))
         {
             Next(request);
         }
@@ -122,6 +129,8 @@ internal sealed partial class RequestExecutor
         _speculation.OnResponse(attempt, latency);
         coordinator.NewestServed = Math.Max(coordinator.NewestServed, attempt.Number);
         coordinator.OnResponse(attempt.Set, attempt.Level, latency, now);
+        coordinator.Latest.Served(attempt, now);
+        _policy.Served(attempt, now);
         coordinator.Count(AttemptOutcome.Success, attempt.IsLastResort);
         if (attempt.Request is not { } request)
         {
@@ -143,6 +152,7 @@ internal sealed partial class RequestExecutor
         RequestTracing.End(attempt.Span, result);
         CoordinatorPool pool = attempt.Coordinator.Pool;
         attempt.Coordinator.NotServed(attempt.Set, attempt.Level, result, isAwaited: attempt.Request is not null, _core.Now);
+        attempt.Coordinator.Latest.NotServed(attempt);
         attempt.Coordinator.Count(result, attempt.IsLastResort);
         FailedAttempt failure = new(attempt.Coordinator, result, required, alive, attempt.Sent);
         if (attempt.Request is not { } request)
@@ -157,16 +167,18 @@ internal sealed partial class RequestExecutor
         request.Out.Remove(attempt);
         _attempts.Release(attempt);
         request.Note(failure, message);
+        if (result.SparesReplicas())
+        {
+            RetryPolicy.Spared(request);
+        }
+
         pool.ReportStateChanges();
         if (request.State == RequestState.Running)
         {
             Follow(request, result);
         }
 
-        if (request is { State: RequestState.Running, Out: [.., var newest] } && newest.NextAt == TimeSpan.MaxValue)
-        {
-            newest.NextAt = _speculation.NextAt(request, newest.Coordinator); // no retry followed, so the remaining attempt may need a speculative one
-        }
+        Speculate(request);
     }
 
     /// <summary>Ends an attempt that is no evidence about its coordinator.</summary>
@@ -192,6 +204,7 @@ internal sealed partial class RequestExecutor
     public void RingChanged()
     {
         _attempts.Requests().ForEach(request => request.Set = SetOf(request));
+        _longOutage.Clear();
         Release(Waiting.Clear(), null);
     }
 
@@ -229,18 +242,51 @@ internal sealed partial class RequestExecutor
         _attempts.Requests().ForEach(request => Complete(request, CqlOutcome.Unavailable, Closing));
     }
 
-    /// <summary>Sends an attempt; false when the coordinator can take none now.</summary>
-    public bool TrySend(Request request, Coordinator coordinator, bool isSecond) =>
-        _attempts.TrySend(request, coordinator, _speculation.NextAt(request, coordinator), isSecond);
+    /// <summary>True if the budget allows the request another attempt at any coordinator.</summary>
+    public bool CanPay(Request request) => _policy.CanPay(request, _core.Now);
+
+    /// <summary>
+    /// While tokens are scarce, an extra attempt goes to a coordinator that serves the range, and may then overdraw the budget. Returns null if
+    /// the usual choice applies.
+    /// </summary>
+    public Coordinator? Promising(Request request) =>
+        request.CostlyAttempts > 0 && _policy.IsScarce(request, _core.Now) && (CanPay(request) || _policy.CanBorrow(request, _core.Now))
+            ? _loadBalancing.ServingRange(request)
+            : null;
+
+    /// <summary>
+    /// Sends an attempt that <see cref="CanPay"/> or <see cref="Promising"/> allows, and charges the budget. Returns false when the coordinator
+    /// can take none now.
+    /// </summary>
+    public bool TrySend(Request request, Coordinator coordinator, bool isSecond)
+    {
+        _policy.Sending(request, _core.Now);
+        bool isSent = _attempts.TrySend(request, coordinator, _speculation.NextAt(request, coordinator), isSecond);
+        if (!isSent)
+        {
+            RetryPolicy.Spared(request);
+        }
+
+        return isSent;
+    }
+
+    /// <summary>If no retry has followed a failure, the remaining attempt may need a speculative one.</summary>
+    private void Speculate(Request request)
+    {
+        if (request is { State: RequestState.Running, Out: [.., var newest] } && newest.NextAt == TimeSpan.MaxValue)
+        {
+            newest.NextAt = _speculation.NextAt(request, newest.Coordinator);
+        }
+    }
 
     /// <summary>Applies the retry policy to a failed attempt.</summary>
     private void Follow(Request request, AttemptOutcome result)
     {
-        (RetryDecision then, RetryBudget budget) = _policy.After(result, request, _core.Now);
+        RetryDecision then = _policy.After(result, request, _core.Now);
         switch (then)
         {
             case RetryDecision.Retry when Waiting.TryYield(request):
-            case RetryDecision.RetryLater when request.Out.Count > 0 || Waiting.TryDelay(request, budget):
+            case RetryDecision.RetryLater when request.Out.Count > 0 || Waiting.TryDelay(request, Awaited.UnavailableBudget):
                 break;
             case RetryDecision.Retry:
                 request.Retries++;
@@ -267,15 +313,27 @@ internal sealed partial class RequestExecutor
     {
         while (request.Plan.HasTimeAt(_core.Now))
         {
-            if (_loadBalancing.Pick(request) is not { } coordinator)
+            if (_loadBalancing.Pick(request) is not { } picked)
             {
                 NoCoordinatorServed(request);
+                return;
+            }
+
+            if ((Promising(request) ?? (CanPay(request) ? picked : null)) is not { } coordinator)
+            {
+                WaitForBudget(request);
                 return;
             }
 
             if (TrySend(request, coordinator, isSecond: false))
             {
                 _telemetry.Retries += request.Attempts > 1 ? 1 : 0;
+                return;
+            }
+
+            if (coordinator != picked)
+            {
+                WaitForBudget(request); // the same coordinator could be chosen again
                 return;
             }
         }
@@ -305,6 +363,11 @@ internal sealed partial class RequestExecutor
         _bytes -= request.ValueBytes.Length;
         Waiting.Leave(request, outcome);
         request.DetachAttempts(null);
+        if (request is { IsInLongOutage: true, Attempts: > 0 })
+        {
+            _longOutage.Ended(request, outcome, reason);
+        }
+
         List<Request>? waited = null;
         if (request.IsTrial && outcome != CqlOutcome.Success)
         {

@@ -4,6 +4,19 @@ using Holdfast.Cql.Telemetry;
 
 namespace Holdfast.Cql.Execution;
 
+/// <summary>What a delayed request waits for.</summary>
+internal enum Awaited
+{
+    /// <summary>A coordinator that has room.</summary>
+    Room,
+
+    /// <summary>Room in <see cref="RetryPolicy.UnavailableBudget"/>.</summary>
+    UnavailableBudget,
+
+    /// <summary>The end of its pause, or a token of its <see cref="AttemptBudget"/>. The executor checks the budget when the request goes on.</summary>
+    NextAttempt,
+}
+
 /// <summary>
 /// Requests that cannot be sent now: no coordinator serves their range, the retry budget is empty, or all coordinators have as many requests as they
 /// can take.
@@ -12,7 +25,7 @@ namespace Holdfast.Cql.Execution;
 /// Of requests without a budget or a coordinator, the newest goes first. An overloaded cluster then serves most requests in time. The oldest first
 /// would make all of them late (B. Maurer, "Fail at Scale", ACM Queue 2015).
 /// </remarks>
-internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, DataCenters dataCenters, ClientMetrics telemetry)
+internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, DataCenters dataCenters, RetryPolicy policy, ClientMetrics telemetry)
 {
     /// <summary>Delayed requests are looked at this often.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -20,8 +33,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     private readonly RangeCircuits<Request> _circuits = new();
     private readonly FailingWrites _writes = new();
 
-    /// <summary>Delayed requests, each with the budget that it waits for; null where it waits for a coordinator.</summary>
-    private readonly List<(Request Request, RetryBudget? Budget)> _delayed = [];
+    private readonly List<(Request Request, Awaited What)> _delayed = [];
 
     private TimeSpan _lookAt;
 
@@ -36,6 +48,9 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     public int OpenCircuitsAt(ConsistencyLevel level) => _circuits.CountAt(level);
 
     public bool IsOpen(ReplicaSetId set, ConsistencyLevel level) => _circuits.IsOpen(set, level);
+
+    /// <inheritdoc cref="FailingWrites.IsLasting"/>
+    public bool DoWritesKeepFailing(ReplicaSetId set) => _writes.IsLasting(set, core.Now);
 
     /// <summary>All coordinators were asked: from now on, requests for the range wait.</summary>
     public void OpenCircuit(Request request)
@@ -70,15 +85,13 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     }
 
     /// <summary>Queues a request until the budget has room for its retry, or until a coordinator has room. Returns false if it has to fail.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="budget">The budget; null where the request waits for a coordinator.</param>
-    public bool TryDelay(Request request, RetryBudget? budget)
+    public bool TryDelay(Request request, Awaited what)
     {
-        telemetry.BudgetRefusals += budget is null ? 0 : 1;
+        telemetry.BudgetRefusals += what == Awaited.UnavailableBudget ? 1 : 0;
         bool waits = options.QueueRequests && request.Plan.HasTimeAt(core.Now);
         if (waits)
         {
-            _delayed.Add((request, budget));
+            _delayed.Add((request, what));
             request.State = RequestState.Waiting;
         }
 
@@ -90,7 +103,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     /// </summary>
     public bool TryYield(Request request)
     {
-        if (request.IsTrial || !_delayed.Exists(static one => one.Budget is null) || !TryDelay(request, budget: null))
+        if (request.IsTrial || !_delayed.Exists(static one => one.What == Awaited.Room) || !TryDelay(request, Awaited.Room))
         {
             return false;
         }
@@ -102,7 +115,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     /// <summary>
     /// Queues a failing write for a pause, and then until the budget has room. Returns false if it has to fail.
     /// </summary>
-    public bool TryPause(Request request, RetryBudget budget)
+    public bool TryPause(Request request)
     {
         if (!options.QueueRequests || !request.Statement.WaitsInOutage
             || _writes.NextAttemptAt(request.Set, request.Plan, request.Pauses, core.Now) is not { } next)
@@ -113,7 +126,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         request.Pauses++;
         request.PausedUntil = next;
         request.State = RequestState.Waiting;
-        _delayed.Add((request, budget));
+        _delayed.Add((request, Awaited.NextAttempt));
         return true;
     }
 
@@ -182,7 +195,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         if (_delayed.Count > 0 && now >= _lookAt)
         {
             _lookAt = now + s_pause;
-            _delayed.RemoveAll(one => TryLeave(one.Request, one.Budget, failed, next));
+            _delayed.RemoveAll(one => TryLeave(one.Request, one.What, failed, next));
             next.Sort(static (a, b) => b.Plan.Started.CompareTo(a.Plan.Started));
         }
     }
@@ -201,7 +214,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
         }
     }
 
-    private bool TryLeave(Request request, RetryBudget? budget, List<Request> failed, List<Request> next)
+    private bool TryLeave(Request request, Awaited what, List<Request> failed, List<Request> next)
     {
         if (core.Now < request.PausedUntil)
         {
@@ -210,6 +223,7 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
 
         // A request whose response would come too late stays here. It is sent if the cluster recovers before its deadline.
         bool hasTime = request.Plan.HasTimeAt(core.Now);
+        RetryBudget? budget = what == Awaited.UnavailableBudget ? policy.UnavailableBudget : null;
         if (hasTime && (dataCenters.InUse.IsSlowerThan(request.Plan.Deadline - core.Now) || budget?.TryTake(core.Now) == false))
         {
             return false;

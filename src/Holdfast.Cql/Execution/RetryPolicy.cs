@@ -5,10 +5,10 @@ namespace Holdfast.Cql.Execution;
 /// <summary>The decision after a failed attempt.</summary>
 internal enum RetryDecision
 {
-    /// <summary>Another coordinator gets the request. The budget has paid for it.</summary>
+    /// <summary>Another coordinator gets the request.</summary>
     Retry,
 
-    /// <summary>Another coordinator gets the request when the budget has room.</summary>
+    /// <summary>Another coordinator gets the request when <see cref="RetryPolicy.UnavailableBudget"/> has room.</summary>
     RetryLater,
 
     /// <summary>Enough coordinators could not reach the replicas, or have failed a write.</summary>
@@ -37,50 +37,147 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     /// <summary>Shorter than a deadline, so that requests that used up the budget during an outage get a retry after it.</summary>
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(2);
 
-    private readonly RetryBudget _unavailable = new(share: 0.5, perSecond: 100, s_window);
+    /// <summary>A request that has reached so many coordinators is a trial again only after a pause.</summary>
+    private const int TrialsPauseFrom = 3;
+
+    /// <summary>An instance with hardly any requests gets a token within the default deadline. At 10 requests a second, this adds 5 %.</summary>
+    private const double TokensPerSecond = 0.5;
+
+    /// <summary>A range with few requests can try two more coordinators within a deadline, and so finds one that has recovered.</summary>
+    private const double RangeTokensPerSecond = 1;
+
+    /// <summary>In a larger ring, several ranges share a budget.</summary>
+    private const int RangeBudgets = 1024;
+
+    /// <summary>The pause is the request's age at its last attempt, within these limits. Its tokens then last until its deadline.</summary>
+    private static readonly (TimeSpan Min, TimeSpan Max) s_trialPause = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(500));
+
+    /// <summary>For each kind of request. These alone pay while no coordinator serves that kind.</summary>
+    private readonly AttemptBudget[] _budgets = [.. Enum.GetValues<RequestKind>().Select(_ => new AttemptBudget(TokensPerSecond))];
 
     /// <summary>
-    /// For all errors except Unavailable, which costs the replicas nothing. With 10 a second, a quiet instance failed requests while three of
-    /// five coordinators hung.
+    /// For each kind and range. These pay only while some requests of the kind are served. So neither a stall that has just ended nor a stall of
+    /// other ranges leaves a request without its retry.
     /// </summary>
-    public RetryBudget Budget { get; } = new(share: 0.2, perSecond: 100, s_window);
+    private readonly AttemptBudget?[] _rangeBudgets = new AttemptBudget?[RangeBudgets];
+
+    /// <summary>When an attempt of each kind was last served.</summary>
+    private readonly TimeSpan[] _servedAt = new TimeSpan[RequestKinds.Count];
+
+    /// <summary>For retries after errors that cost the replicas nothing, such as Unavailable.</summary>
+    public RetryBudget UnavailableBudget { get; } = new(share: 0.5, perSecond: 100, s_window);
 
     /// <summary>For second attempts that may not be needed. They are few, because a slow cluster must not get more work.</summary>
     public RetryBudget SpareBudget { get; } = new(share: 0.025, perSecond: 0.25, TimeSpan.FromSeconds(10));
 
     /// <summary>A new request: budgets are a share of them.</summary>
-    public void Request(TimeSpan now)
+    public void Request(Request request, bool isSent, TimeSpan now)
     {
-        Budget.Request(now);
+        BudgetOf(request).Request(now, isSent);
+        RangeBudgetOf(request).Request(now, isSent);
         SpareBudget.Request(now);
-        _unavailable.Request(now);
+        UnavailableBudget.Request(now);
     }
 
-    /// <summary>Decides after a failed attempt. Returns the budget that a delayed retry waits for.</summary>
-    public (RetryDecision Then, RetryBudget Budget) After(AttemptOutcome result, Request request, TimeSpan now)
+    /// <summary>Extra attempts that the emptier one of the budgets for reads and for writes allows now.</summary>
+    public double Remaining(TimeSpan now) =>
+        Math.Min(_budgets[(int)RequestKind.LocalRead].Remaining(now), _budgets[(int)RequestKind.LocalWrite].Remaining(now));
+
+    /// <summary>True if the request's next attempt is its first that costs the replicas work, or if the budget has a token for it.</summary>
+    public bool CanPay(Request request, TimeSpan now) => request.CostlyAttempts == 0 || Payer(request, now) is not null;
+
+    /// <summary>True if the request may have an attempt at a coordinator that serves its range, even if it cannot pay.</summary>
+    public bool CanBorrow(Request request, TimeSpan now) => RangeBudgetOf(request).HasOverdraft(now);
+
+    /// <inheritdoc cref="AttemptBudget.IsScarce"/>
+    public bool IsScarce(Request request, TimeSpan now) => BudgetOf(request).IsScarce(now);
+
+    /// <summary>An attempt was served.</summary>
+    public void Served(Attempt attempt, TimeSpan now)
+    {
+        _servedAt[(int)attempt.Kind] = now;
+        if (attempt.Request is { } request)
+        {
+            ReturnToken(request);
+        }
+    }
+
+    /// <summary>An attempt is about to be sent.</summary>
+    public void Sending(Request request, TimeSpan now)
+    {
+        request.PaidBy = request.CostlyAttempts == 0 ? null : Payer(request, now) ?? RangeBudgetOf(request);
+        request.PaidBy?.Take();
+        request.CostlyAttempts++;
+        request.LastSent = now;
+        request.LacksBudget = false;
+    }
+
+    /// <summary>An attempt has reached no replica after all.</summary>
+    public static void Spared(Request request)
+    {
+        request.CostlyAttempts--;
+        ReturnToken(request);
+    }
+
+    /// <summary>Decides after a failed attempt.</summary>
+    public RetryDecision After(AttemptOutcome result, Request request, TimeSpan now)
     {
         if (!options.RetryOn.Contains(result))
         {
-            return (result is AttemptOutcome.Refused or AttemptOutcome.OutOfSpace or AttemptOutcome.Unauthorized ? RetryDecision.Refuse : RetryDecision.Fail, Budget);
+            return result is AttemptOutcome.Refused or AttemptOutcome.OutOfSpace or AttemptOutcome.Unauthorized ? RetryDecision.Refuse : RetryDecision.Fail;
         }
 
-        bool isUnsent = result.IsUnsent();
-        if (isUnsent && request.Unavailables > UnavailableElsewhereMax)
+        if (result.IsUnsent() && request.Unavailables > UnavailableElsewhereMax)
         {
-            return (RetryDecision.NoCoordinatorServes, Budget);
+            return RetryDecision.NoCoordinatorServes;
         }
 
         if (request is { FailsAsWrite: true, WriteErrors: >= FailingWrites.AtOnceMax })
         {
-            return (RetryDecision.NoCoordinatorServes, Budget);
+            return RetryDecision.NoCoordinatorServes;
         }
 
-        RetryBudget budget = isUnsent ? _unavailable : Budget;
-
-        // The first retry needs no budget, so that one sick coordinator fails no request.
-        bool isFree = request.Retries == 0 || request.IsTrial;
-        return (isFree || budget.TryTake(now) ? RetryDecision.Retry : RetryDecision.RetryLater, budget);
+        // The first retry never waits for this budget, so that one blind coordinator fails no request.
+        bool isFree = !result.SparesReplicas() || request.Retries == 0 || request.IsTrial;
+        return isFree || UnavailableBudget.TryTake(now) ? RetryDecision.Retry : RetryDecision.RetryLater;
     }
+
+    /// <summary>Returns the token of the newest attempt, because the attempt was not in vain or has cost nothing.</summary>
+    private static void ReturnToken(Request request)
+    {
+        request.PaidBy?.Return();
+        request.PaidBy = null;
+    }
+
+    private AttemptBudget? Payer(Request request, TimeSpan now)
+    {
+        if (MustHoldBack(request, now))
+        {
+            return null;
+        }
+
+        if (BudgetOf(request).HasRoom(now, yields: request.CostlyAttempts > 1))
+        {
+            return BudgetOf(request);
+        }
+
+        AttemptBudget range = RangeBudgetOf(request);
+        return _servedAt[(int)request.Kind] > request.LastSent && range.HasRoom(now) ? range : null;
+    }
+
+    /// <summary>True if the request must not spend more tokens now on a range that no coordinator serves.</summary>
+    private static bool MustHoldBack(Request request, TimeSpan now) => request switch
+    {
+        { IsInLongOutage: true } => request.CostlyAttempts >= LongOutage.AttemptsMax,
+        { IsTrial: true, CostlyAttempts: >= TrialsPauseFrom, Out.Count: 0 } =>
+            now - request.LastSent < TimeSpan.Min(TimeSpan.Max(request.LastSent - request.Plan.Started, s_trialPause.Min), s_trialPause.Max),
+        _ => false,
+    };
+
+    private AttemptBudget BudgetOf(Request request) => _budgets[(int)request.Kind];
+
+    private AttemptBudget RangeBudgetOf(Request request) =>
+        _rangeBudgets[request.Kind.KeyWith(request.Set) % RangeBudgets] ??= new AttemptBudget(RangeTokensPerSecond);
 }
 
 /// <summary>
@@ -109,9 +206,7 @@ internal sealed class RetryBudget(double share, double perSecond, TimeSpan windo
     }
 
     /// <summary>True while one more extra attempt is allowed.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="leave">The share of the budget that is left for others.</param>
-    public bool HasRoom(TimeSpan now, double leave = 0) => Remaining(now) - (Allowed(now) * leave) >= 1;
+    public bool HasRoom(TimeSpan now) => Remaining(now) >= 1;
 
     public void Take(TimeSpan now) => _counts.Add(now, kind: 1);
 

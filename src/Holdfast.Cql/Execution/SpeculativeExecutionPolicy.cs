@@ -11,7 +11,7 @@ namespace Holdfast.Cql.Execution;
 /// </summary>
 /// <remarks>
 /// <see cref="Classify"/> holds the rule. A sick coordinator delays requests only briefly. A cluster that is slow as a whole gets second attempts
-/// from the spare budget, except for requests that stand out.
+/// from the spare budget, except for requests that stand out. Like a retry, each one also needs the <see cref="AttemptBudget"/>.
 /// <para>
 /// Simpler rules fail. Giving the first attempt up after 0.6 s fails most requests of a slow cluster. Hedging every late request
 /// adds 29 % of load if a third of the responses are late. A multiple of the median is no limit when all responses are slow. With
@@ -56,13 +56,13 @@ internal sealed class SpeculativeExecutionPolicy(
         /// <summary>Chance, or a cluster that is slow as a whole. Only a prompt coordinator is asked, within the spare budget.</summary>
         Ordinary,
 
-        /// <summary>The coordinator answers no other request either. A prompt coordinator is asked, within half of the retry budget.</summary>
+        /// <summary>The coordinator answers no other request either. A prompt coordinator is asked, even if the spare budget is empty.</summary>
         SilentCoordinator,
 
         /// <summary>It seems to hang, as many do in a slow cluster. Any coordinator is asked, within the spare budget.</summary>
         PerhapsHanging,
 
-        /// <summary>No response is expected. Any coordinator is asked, even if the budget is empty.</summary>
+        /// <summary>No response is expected. Any coordinator is asked, even if the spare budget is empty.</summary>
         Hanging,
     }
 
@@ -123,6 +123,7 @@ internal sealed class SpeculativeExecutionPolicy(
             if (!attempt.IsLate && now - attempt.Sent >= LateAfter(attempt.Level))
             {
                 attempt.IsLate = true;
+                attempt.Coordinator.Latest.NotServed(attempt);
                 if (attempt.Level.IsLocal())
                 {
                     attempt.Coordinator.Promptness.Add(isLate: true, now);
@@ -166,7 +167,7 @@ internal sealed class SpeculativeExecutionPolicy(
             Attempt attempt = attempts[i];
             if (attempt is { IsLate: true, Request: { State: RequestState.Running } request } && attempt.Set == set && attempt.Level == level
                 && request.Out.TrueForAll(other => other.IsLate || other.Coordinator != by) && by.TakesMore && request.Plan.HasTimeAt(core.Now)
-                && policy.Budget.TryTake(core.Now))
+                && (executor.CanPay(request) || policy.CanBorrow(request, core.Now)))
             {
                 attempt.NextAt = TimeSpan.MaxValue;
                 executor.TrySend(request, by, isSecond: true);
@@ -223,11 +224,7 @@ internal sealed class SpeculativeExecutionPolicy(
 
         Delay delay = Classify(attempt, request);
         bool isSpare = dataCenters.InUse.UpCount >= 2 && executor.Waiting.OpenCircuitsAt(attempt.Level) == 0 && policy.SpareBudget.HasRoom(now);
-
-        // Half of the retry budget stays for retries. Otherwise requests that hang would keep failed requests waiting until their deadline.
-        RetryBudget? budget = isSpare ? policy.SpareBudget : policy.Budget.HasRoom(now, leave: 0.5) ? policy.Budget : null;
-        bool isAllowed = isSpare || delay == Delay.Hanging || (delay == Delay.SilentCoordinator && budget is not null);
-        if (!isAllowed)
+        if (!isSpare && delay is not (Delay.Hanging or Delay.SilentCoordinator))
         {
             return;
         }
@@ -239,8 +236,29 @@ internal sealed class SpeculativeExecutionPolicy(
             _hangsUntil = now + Attempt.UnansweredAfter;
         }
 
-        // Only when half of the time is over, coordinators out of service are asked before the others are asked again.
-        Coordinator? other = hangs && request.Plan.IsHalfOverAt(now) ? loadBalancing.Pick(request) : loadBalancing.Healthy(request, promptOnly: !hangs);
+        Coordinator? other = executor.Promising(request) ?? (executor.CanPay(request) ? Choose(attempt, request, delay) : null);
+
+        // Only an attempt that was sent takes from the budget.
+        if (other is not null && executor.TrySend(request, other, isSecond: true))
+        {
+            if (isSpare)
+            {
+                policy.SpareBudget.Take(now);
+            }
+
+            attempt.NextAt = TimeSpan.MaxValue;
+            telemetry.SpeculativeAttempts++;
+        }
+    }
+
+    /// <summary>The coordinator for a second attempt. If there is none, the executor decides how the request goes on.</summary>
+    private Coordinator? Choose(Attempt attempt, Request request, Delay delay)
+    {
+        bool hangs = delay is Delay.Hanging or Delay.PerhapsHanging;
+
+        // Coordinators out of service are asked before the others are asked again only if this may be the request's last attempt.
+        bool mayBeLast = request.Plan.IsHalfOverAt(core.Now) || policy.IsScarce(request, core.Now);
+        Coordinator? other = hangs && mayBeLast ? loadBalancing.Pick(request) : loadBalancing.Healthy(request, promptOnly: !hangs);
         if (other is null && attempt.IsLate && loadBalancing.Healthy(request) is null)
         {
             // All coordinators in service have been asked or are full. One of them is asked even so, or one out of service.
@@ -255,13 +273,7 @@ internal sealed class SpeculativeExecutionPolicy(
             attempt.NextAt = request.Out.Count > before ? TimeSpan.MaxValue : attempt.NextAt;
         }
 
-        // Only an attempt that was sent takes from the budget.
-        if (other is not null && executor.TrySend(request, other, isSecond: true))
-        {
-            budget?.Take(now);
-            attempt.NextAt = TimeSpan.MaxValue;
-            telemetry.SpeculativeAttempts++;
-        }
+        return other;
     }
 
     private TimeSpan LateAfter(ConsistencyLevel level) => level.IsLocal() ? options.Health.LateAfter : s_lateAfterRemote;

@@ -52,6 +52,9 @@ internal static class AttemptOutcomes
     /// <summary>True if the coordinator sent nothing to a replica.</summary>
     public static bool IsUnsent(this AttemptOutcome outcome) => outcome is AttemptOutcome.Unavailable or AttemptOutcome.IsBootstrapping;
 
+    /// <summary>True if the attempt has cost no replica any work, so that another one does not add to the load.</summary>
+    public static bool SparesReplicas(this AttemptOutcome outcome) => outcome.IsUnsent() || outcome == AttemptOutcome.Unauthorized;
+
     /// <summary>True if too few replicas may be left for a quorum. Other failures concern the request or the coordinator alone.</summary>
     public static bool MayMeanNoQuorum(this AttemptOutcome outcome) => outcome is AttemptOutcome.Unavailable or AttemptOutcome.ConnectionLost
         or AttemptOutcome.AttemptTimeout or AttemptOutcome.ReadTimeout or AttemptOutcome.WriteTimeout;

@@ -78,6 +78,7 @@ public sealed class FailingWritesTests
             site.Run(0.1);
         }
 
+        site.Run(10); // the budget has room again
         TimeSpan began = site.Now;
         (WriteResult result, TimeSpan took) = site.Await(Write(site));
 
@@ -100,6 +101,7 @@ public sealed class FailingWritesTests
             site.Run(0.1);
         }
 
+        site.Run(10); // the budget has room again
         TimeSpan began = site.Now;
         site.Transport.Script = asked => asked.IsUsers ? Reply.Nothing.Late(200) : null;
         Task<ReadResult> read = site.Store!.GetAsync(s_key, CancellationToken.None).AsTask();

@@ -105,7 +105,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void A_first_retry_is_never_refused_and_further_ones_draw_on_a_budget()
+    public void Retries_that_are_in_vain_draw_on_a_budget()
     {
         using RequestSite site = AllAsked(nodes: 6);
         site.Transport.Script = asked => asked.IsUsers ? Reply.ServerError : null;
@@ -116,7 +116,7 @@ public sealed class RetryTests
 
         Assert.DoesNotContain(results, result => result.Outcome == CqlOutcome.Success);
         int attempts = site.Transport.Since(began).Count;
-        Assert.InRange(attempts, 2 * Requests, (2 * Requests) + (0.2 * Requests) + (100 * 10));
+        Assert.InRange(attempts, Requests * 7 / 6, (Requests * 7 / 6) + 20);
         Assert.InRange(site.Now - began, TimeSpan.Zero, TimeSpan.FromSeconds(4.9)); // the last of them had 2.8 seconds
     }
 
@@ -204,13 +204,13 @@ public sealed class RetryTests
     public void A_second_attempt_beside_the_first_is_no_retry()
     {
         using RequestSite site = AllAsked(nodes: 6, isSpeculative: true);
-        site.Transport.Script = asked => asked.IsUsers ? Reply.ServerError : null;
+        site.Transport.Script = asked => asked.IsUsers ? Reply.Unavailable : null;
         site.AskMany(3_000);
-        Assert.InRange(site.Cluster.Core.Executor.RetriesLeft, -1, 1);
         long refused = site.Cluster.Core.Telemetry.BudgetRefusals;
+        Assert.NotEqual(0, refused);
         long speculative = site.Cluster.Core.Telemetry.SpeculativeAttempts;
         int turn = 0;
-        site.Transport.Script = asked => !asked.IsUsers ? null : turn++ switch { 0 => Reply.ServerError.Late(50), 1 => Reply.ServerError, _ => null };
+        site.Transport.Script = asked => !asked.IsUsers ? null : turn++ switch { 0 => Reply.Unavailable.Late(50), 1 => Reply.Unavailable, _ => null };
 
         (CqlResult result, TimeSpan took) = site.Await(site.Ask(1));
 
@@ -226,9 +226,10 @@ public sealed class RetryTests
         using RequestSite site = AllAsked(nodes: 3, isSpeculative: true);
         int turn = 0;
         site.Transport.Script = asked => !asked.IsUsers ? null : turn++ switch { 0 or 1 => Reply.Overloaded, _ => Reply.Silence };
-        double before = site.Cluster.Core.Executor.RetriesLeft;
 
         Task<CqlResult> asked = site.Ask(1);
+        site.Run(0.001); // both retries have been paid for
+        double before = site.Cluster.Core.Executor.RetriesLeft;
         site.Run(0.55);
 
         Assert.False(asked.IsCompleted);

@@ -59,6 +59,7 @@ internal sealed class SteadyLoad
 
         // The turn of the write moves on. Otherwise a client that asks three nodes in turn would send every write to the same one.
         bool isWrite = (number + (number / _writeEvery)) % _writeEvery == 0;
+        request.IsWrite = isWrite;
         CqlResult result = await (isWrite ? _site.Write(number % Keys, number) : _site.Ask(number % Keys));
         _underWay--;
         request.End(result.Outcome, _site.Now);
@@ -75,6 +76,8 @@ internal sealed class LoadedRequest(TimeSpan arrived)
     private CqlOutcome? _outcome;
 
     public TimeSpan Arrived => arrived;
+
+    public bool IsWrite { get; set; }
 
     /// <summary>Until its result; an hour while there is none.</summary>
     public TimeSpan Took { get; private set; } = TimeSpan.FromHours(1);
