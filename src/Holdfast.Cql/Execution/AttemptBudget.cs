@@ -56,7 +56,7 @@ internal sealed class AttemptBudget(double tokensPerSecond)
 
     public void Take() => _tokens--;
 
-    public void Return() => _tokens++;
+    public void Add(double tokens) => _tokens += tokens;
 
     /// <summary>The tokens; negative while the bucket is overdrawn.</summary>
     public double Remaining(TimeSpan now)

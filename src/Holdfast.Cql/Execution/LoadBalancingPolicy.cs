@@ -74,20 +74,26 @@ internal sealed class LoadBalancingPolicy(ClusterLock core, CqlClusterOptions op
             ?? (all.Length == 0 ? null : Among(all, request, random.Next(all.Length), promptOnly));
     }
 
-    /// <summary>The least loaded coordinator whose latest responses show that it can serve the request; null if there is none.</summary>
-    public Coordinator? ServingRange(Request request)
+    /// <summary>A coordinator whose latest responses show that it can serve the request; null if there is none.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="mayAskAgain">False leaves out those that it has asked. They come last anyway, because a single key can hang at one of them.</param>
+    public Coordinator? ServingRange(Request request, bool mayAskAgain)
     {
         Coordinator? best = null;
         foreach (Coordinator candidate in dataCenters.InUse.All)
         {
-            if (ServesRange(candidate, request) && (candidate.Weight > 0 || options.LastResort.Contains(candidate.State)) && candidate.TakesMore
-                && (best is null || candidate.Load.Cost < best.Load.Cost))
+            bool mayAsk = !request.WasTried(candidate)
+                || (mayAskAgain && (!request.IsOutAt(candidate) || request.MayAskAgain(candidate, core.Now)));
+            if (mayAsk && ServesRange(candidate, request) && (candidate.Weight > 0 || options.LastResort.Contains(candidate.State))
+                && candidate.TakesMore && (best is null || RankOf(candidate).CompareTo(RankOf(best)) < 0))
             {
                 best = candidate;
             }
         }
 
         return best;
+
+        (TimeSpan AskedAt, double Cost) RankOf(Coordinator one) => (request.IsOutAt(one) ? request.LastAskedAt(one) : TimeSpan.Zero, one.Load.Cost);
     }
 
     /// <summary>Counts the connected coordinators, and those that have failed requests of this kind since the request began.</summary>

@@ -249,10 +249,16 @@ internal sealed partial class RequestExecutor
     /// While tokens are scarce, an extra attempt goes to a coordinator that serves the range, and may then overdraw the budget. Returns null if
     /// the usual choice applies.
     /// </summary>
-    public Coordinator? Promising(Request request) =>
-        request.CostlyAttempts > 0 && _policy.IsScarce(request, _core.Now) && (CanPay(request) || _policy.CanBorrow(request, _core.Now))
-            ? _loadBalancing.ServingRange(request)
-            : null;
+    public Coordinator? Promising(Request request)
+    {
+        if (request.CostlyAttempts == 0 || !_policy.IsScarce(request, _core.Now))
+        {
+            return null;
+        }
+
+        bool canPay = CanPay(request);
+        return canPay || _policy.CanBorrow(request, _core.Now) ? _loadBalancing.ServingRange(request, mayAskAgain: !canPay) : null;
+    }
 
     /// <summary>
     /// Sends an attempt that <see cref="CanPay"/> or <see cref="Promising"/> allows, and charges the budget. Returns false when the coordinator

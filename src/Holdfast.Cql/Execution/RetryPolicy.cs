@@ -46,6 +46,12 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     /// <summary>A range with few requests can try two more coordinators within a deadline, and so finds one that has recovered.</summary>
     private const double RangeTokensPerSecond = 1;
 
+    /// <summary>
+    /// A request that is served at its first attempt adds this to its range. Single keys can hang in a range that works, such as those whose
+    /// read repair waits for a full disk. They must not use up the retries of the others.
+    /// </summary>
+    private const double TokensPerSuccess = 0.5;
+
     /// <summary>In a larger ring, several ranges share a budget.</summary>
     private const int RangeBudgets = 1024;
 
@@ -98,6 +104,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
         _servedAt[(int)attempt.Kind] = now;
         if (attempt.Request is { } request)
         {
+            RangeBudgetOf(request).Add(request.Attempts == 1 ? TokensPerSuccess : 0);
             ReturnToken(request);
         }
     }
@@ -145,7 +152,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     /// <summary>Returns the token of the newest attempt, because the attempt was not in vain or has cost nothing.</summary>
     private static void ReturnToken(Request request)
     {
-        request.PaidBy?.Return();
+        request.PaidBy?.Add(1);
         request.PaidBy = null;
     }
 
