@@ -33,6 +33,10 @@ internal sealed class AttemptBudget(double tokensPerSecond)
 
     private double _tokens = QuietCapacity;
     private TimeSpan _filledAt;
+    private TimeSpan _rescuedAt;
+
+    /// <summary>How far the bucket may be overdrawn. It does not shrink during a debt, because that would take back the tokens that come in.</summary>
+    private double _overdraft;
 
     /// <summary>A new request.</summary>
     /// <param name="now">The time.</param>
@@ -49,7 +53,16 @@ internal sealed class AttemptBudget(double tokensPerSecond)
     public bool HasRoom(TimeSpan now, bool yields = false) => Remaining(now) >= 1 + (yields ? KeptForSecondAttempts : 0);
 
     /// <summary>True if an attempt that is very likely to be served may overdraw the bucket.</summary>
-    public bool HasOverdraft(TimeSpan now) => Remaining(now) >= 1 - QuietCapacity - (_requests.Sum(now) * OverdraftShare);
+    /// <remarks>
+    /// Keys that hang while others are served use up the overdraft before their fault ends. So as much again is kept until extra attempts are
+    /// seen to help.
+    /// </remarks>
+    /// <param name="now">The time.</param>
+    /// <param name="lastSent">When the request's newest attempt was sent.</param>
+    public bool HasOverdraft(TimeSpan now, TimeSpan lastSent) => Remaining(now) + (_overdraft * (_rescuedAt > lastSent ? 2 : 1)) >= 1;
+
+    /// <summary>A request that needed an extra attempt was served.</summary>
+    public void Rescued(TimeSpan now) => _rescuedAt = now;
 
     /// <summary>True if requests compete for the tokens, so that each of them can expect only one.</summary>
     public bool IsScarce(TimeSpan now) => Remaining(now) < QuietCapacity / 2;
@@ -61,8 +74,10 @@ internal sealed class AttemptBudget(double tokensPerSecond)
     /// <summary>The tokens; negative while the bucket is overdrawn.</summary>
     public double Remaining(TimeSpan now)
     {
-        double capacity = QuietCapacity + (_requests.Sum(now) * Share);
+        double requests = _requests.Sum(now);
+        double capacity = QuietCapacity + (requests * Share);
         _tokens = Math.Min(capacity, _tokens + ((now - _filledAt).TotalSeconds * tokensPerSecond));
+        _overdraft = Math.Max(QuietCapacity + (requests * OverdraftShare), _tokens < 0 ? _overdraft : 0);
         _filledAt = now;
         return _tokens;
     }

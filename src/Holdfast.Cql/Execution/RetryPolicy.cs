@@ -93,7 +93,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     public bool CanPay(Request request, TimeSpan now) => request.CostlyAttempts == 0 || Payer(request, now) is not null;
 
     /// <summary>True if the request may have an attempt at a coordinator that serves its range, even if it cannot pay.</summary>
-    public bool CanBorrow(Request request, TimeSpan now) => RangeBudgetOf(request).HasOverdraft(now);
+    public bool CanBorrow(Request request, TimeSpan now) => RangeBudgetOf(request).HasOverdraft(now, request.LastSent);
 
     /// <inheritdoc cref="AttemptBudget.IsScarce"/>
     public bool IsScarce(Request request, TimeSpan now) => BudgetOf(request).IsScarce(now);
@@ -104,7 +104,13 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
         _servedAt[(int)attempt.Kind] = now;
         if (attempt.Request is { } request)
         {
-            RangeBudgetOf(request).Add(request.Attempts == 1 ? TokensPerSuccess : 0);
+            AttemptBudget range = RangeBudgetOf(request);
+            range.Add(request.Attempts == 1 ? TokensPerSuccess : 0);
+            if (request.CostlyAttempts > 1)
+            {
+                range.Rescued(now);
+            }
+
             ReturnToken(request);
         }
     }
