@@ -66,7 +66,7 @@ internal sealed partial class RequestExecutor
                 request.ForgetTries(_core.Now);
             }
         }
-        else if (request.Out.Count == 0 && !TryWaitForRoom(request))
+        else if (request.Out.Count == 0 && !TryWaitForRoom(request) && !TryWaitForConnection(request))
         {
             Fail(request);
         }
@@ -77,6 +77,14 @@ internal sealed partial class RequestExecutor
         request.WriteErrors < FailingWrites.AtOnceMax
         && _loadBalancing.IsAnyFull(request, orLastResort: true)
         && Waiting.TryDelay(request, Awaited.Room);
+
+    /// <summary>One sick node explains the failures of the only connected coordinator. So the write waits briefly for a second one.</summary>
+    private bool TryWaitForConnection(Request request) =>
+        request.Statement.WaitsInOutage
+        && !request.IsInLongOutage
+        && _core.Now - request.Plan.Started < RangeCircuits<Request>.LateWaitMin
+        && _loadBalancing.CountFailing(request).Connected < Math.Min(2, _dataCenters.InUse.All.Length)
+        && Waiting.TryDelay(request, Awaited.NextAttempt);
 
     /// <summary>A coordinator could be asked, but the budget does not allow it now.</summary>
     private void WaitForBudget(Request request)
