@@ -38,6 +38,9 @@ public readonly record struct SessionKey
     /// <summary>The key's bytes; empty only for <c>default</c>, which no store accepts.</summary>
     public ReadOnlyMemory<byte> Utf8 { get; }
 
+    /// <summary>Returns this key with the request of another, so that the log lines of a record name the request that needs it.</summary>
+    internal SessionKey WithRequestOf(in SessionKey other) => new(Utf8, other._request, other._requestId);
+
     /// <summary>True when both keys are the same sequence of bytes.</summary>
     public bool Equals(SessionKey other) => Utf8.Span.SequenceEqual(other.Utf8.Span);
 

@@ -72,7 +72,7 @@ internal sealed class Tombstones
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>
-        RecordFamilies.Tombstone.KeyOf(_store.Traits.StoresKeysAsText ? HashOf(key) : key.Utf8.Span);
+        RecordFamilies.Tombstone.KeyOf(_store.Traits.StoresKeysAsText ? HashOf(key) : key.Utf8.Span).WithRequestOf(key);
 
     /// <summary>Whether <c>sessions.final_logout</c> holds for a client's key, in any database.</summary>
     public bool IsFinal(in SessionKey key)

@@ -192,6 +192,14 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     }
 
     [Fact]
+    public void The_key_of_a_tombstone_names_the_request_of_its_session()
+    {
+        SessionKey key = new(s_key.Utf8, "request 7", static request => (string)request);
+
+        Assert.Equal("request 7", Instance(isPlain: true).Service.Tombstones.KeyOf(key).RequestId);
+    }
+
+    [Fact]
     public async Task The_renewal_of_a_GET_ends_after_one_commit_if_a_logout_has_come_first()
     {
         var (other, (service, store)) = (Instance(isPlain: false).Service, Instance(isPlain: false));
