@@ -29,12 +29,14 @@ groups:
       - record: job:holdfast_size:bytes1d
         labels: { of: table }
         expr: avg_over_time(job:holdfast_sessions_bytes:max[1d])
+      # As in df, the blocks that a file system reserves for root are neither used nor available.
+      - record: disk:holdfast_database_used:bytes
+        expr: |
+          node_filesystem_size_bytes{job="holdfast-node", fstype=~"ext.|xfs|btrfs|zfs|f2fs"} - node_filesystem_free_bytes{job="holdfast-node"}
       - record: job:holdfast_cassandra_host_used_bytes:avg
         expr: |
           max by (job) (holdfast_coordinator_state{job="holdfast"})
-          * on () group_left () avg(sum by (instance) (
-            node_filesystem_size_bytes{job="holdfast-node", fstype=~"ext.|xfs|btrfs|zfs|f2fs"} - node_filesystem_avail_bytes{job="holdfast-node"}
-          ))
+          * on () group_left () avg(sum by (instance) (disk:holdfast_database_used:bytes))
       - record: job:holdfast_size:bytes1d
         labels: { of: disks }
         expr: avg_over_time(job:holdfast_cassandra_host_used_bytes:avg[1d])
@@ -67,7 +69,7 @@ groups:
       - record: disk:holdfast_database_free:ratio
         expr: |
           min by (job, instance, mountpoint) (
-            node_filesystem_avail_bytes{job="holdfast-node", fstype=~"ext.|xfs|btrfs|zfs|f2fs"} / node_filesystem_size_bytes{job="holdfast-node"}
+            node_filesystem_avail_bytes{job="holdfast-node"} / (node_filesystem_avail_bytes{job="holdfast-node"} + disk:holdfast_database_used:bytes)
           )
       - record: disk:holdfast_database_free:min1d
         expr: min_over_time(disk:holdfast_database_free:ratio[1d])

@@ -40,12 +40,15 @@ tests:
       - { series: 'holdfast_postgres_host_state{job="holdfast", instance="b", host="db1", state="primary"}', values: "1x40" }
       - { series: 'up{job="holdfast-node", instance="db1"}', values: "1x40" }
       - { series: 'node_filesystem_avail_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="xfs"}', values: "50e9x40" }
+      - { series: 'node_filesystem_free_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="xfs"}', values: "50e9x40" }
       - { series: 'node_filesystem_size_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="xfs"}', values: "100e9x40" }
       - { series: 'up{job="holdfast-node", instance="db2"}', values: "1x15 0x24" }
       - { series: 'node_filesystem_avail_bytes{job="holdfast-node", instance="db2", mountpoint="/", fstype="ext4"}', values: "50e9x15 stale" }
+      - { series: 'node_filesystem_free_bytes{job="holdfast-node", instance="db2", mountpoint="/", fstype="ext4"}', values: "50e9x15 stale" }
       - { series: 'node_filesystem_size_bytes{job="holdfast-node", instance="db2", mountpoint="/", fstype="ext4"}', values: "100e9x15 stale" }
       - { series: 'up{job="holdfast-node", instance="db3"}', values: "_x16 1x24" }
       - { series: 'node_filesystem_avail_bytes{job="holdfast-node", instance="db3", mountpoint="/run", fstype="tmpfs"}', values: "_x16 0x24" }
+      - { series: 'node_filesystem_free_bytes{job="holdfast-node", instance="db3", mountpoint="/run", fstype="tmpfs"}', values: "_x16 0x24" }
       - { series: 'node_filesystem_size_bytes{job="holdfast-node", instance="db3", mountpoint="/run", fstype="tmpfs"}', values: "_x16 1e9x24" }
     promql_expr_test:
       - { eval_time: 70m, expr: 'ALERTS{alertname="DatabaseDisksUnwatched", alertstate="firing"}', exp_samples: [] }
@@ -54,3 +57,15 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="DatabaseDisksUnwatched", alertstate="firing", because="no_disks", instance="db2", job="holdfast-node", severity="ticket"}', value: 1 }
           - { labels: 'ALERTS{alertname="DatabaseDisksUnwatched", alertstate="firing", because="no_disks", instance="db3", job="holdfast-node", severity="ticket"}', value: 1 }
+
+  - name: blocks that are reserved for root are not used
+    interval: 5m
+    input_series:
+      - { series: 'node_filesystem_size_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="ext4"}', values: "100e9x20" }
+      - { series: 'node_filesystem_free_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="ext4"}', values: "80e9x20" }
+      - { series: 'node_filesystem_avail_bytes{job="holdfast-node", instance="db1", mountpoint="/", fstype="ext4"}', values: "20e9x20" }
+    promql_expr_test:
+      - eval_time: 90m
+        expr: disk:holdfast_database_free:ratio
+        exp_samples: [{ labels: 'disk:holdfast_database_free:ratio{instance="db1", job="holdfast-node", mountpoint="/"}', value: 0.5 }]
+      - { eval_time: 90m, expr: 'ALERTS{alertname="DatabaseDiskFilling"}', exp_samples: [] }
