@@ -124,7 +124,7 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
                 Executor.Measure();
                 Control.Maintain();
                 MaintainDataCenters();
-                Telemetry.LogOutage(Executor.Waiting.OpenCircuits, DataCenters.InUse.Ring.ReplicaSets);
+                Telemetry.LogOutage(Executor.Waiting.UnservedRanges, DataCenters.InUse.Ring.ReplicaSets);
             }
 
             if (now >= _measureAt)

@@ -59,7 +59,8 @@ internal sealed class AttemptBudget(double tokensPerSecond)
     /// </remarks>
     /// <param name="now">The time.</param>
     /// <param name="lastSent">When the request's newest attempt was sent.</param>
-    public bool HasOverdraft(TimeSpan now, TimeSpan lastSent) => Remaining(now) + (_overdraft * (_rescuedAt > lastSent ? 2 : 1)) >= 1;
+    public bool HasOverdraft(TimeSpan now, TimeSpan lastSent) =>
+        Remaining(now) + (_overdraft * (_rescuedAt > lastSent ? 2 : 1)) >= 1;
 
     /// <summary>A request that needed an extra attempt was served.</summary>
     public void Rescued(TimeSpan now) => _rescuedAt = now;

@@ -57,6 +57,9 @@ internal sealed class RangeCircuits<T>
     /// <summary>Open circuits.</summary>
     public int Count => _circuits.Count;
 
+    /// <summary>Ranges with an open circuit. A range can have one at each level.</summary>
+    public int Ranges => _circuits.Count == 0 ? 0 : _circuits.Keys.DistinctBy(circuit => circuit.Set).Count();
+
     /// <summary>Requests that wait, trials excluded.</summary>
     public int Waiters => _circuits.Values.Sum(circuit => circuit.Waiting.Count);
 

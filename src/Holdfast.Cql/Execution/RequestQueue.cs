@@ -42,6 +42,9 @@ internal sealed class RequestQueue(ClusterLock core, CqlClusterOptions options, 
     /// <summary>Ranges that no coordinator serves now, by consistency level.</summary>
     public int OpenCircuits => _circuits.Count;
 
+    /// <inheritdoc cref="RangeCircuits{T}.Ranges"/>
+    public int UnservedRanges => _circuits.Ranges;
+
     /// <summary>Why writes fail that reach enough replicas; null if they do not.</summary>
     public string? WriteProblem => _writes.Reason(core.Now);
 

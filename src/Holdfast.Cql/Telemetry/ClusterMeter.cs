@@ -78,7 +78,7 @@ internal static class ClusterMeter
             "holdfast_cql_write_times_ignored", () => core.Timestamps.Ignored, "{session}",
             "Sessions that were read and whose write time is more than 10 s ahead of this process's clock");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.OpenCircuits), "{range}", "Ranges that no coordinator serves");
+            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.UnservedRanges), "{range}", "Ranges that no coordinator serves");
         _ = meter.CreateObservableGauge(
             "holdfast_cql_replica_sets", () => Read(core, () => core.DataCenters.InUse.Ring.ReplicaSets), "{range}", "Replica sets of the data centre in use");
         _ = meter.CreateObservableGauge(

@@ -13,6 +13,16 @@ public sealed class RangeCircuitsTests
     private readonly List<Waiter> _trials = [];
 
     [Fact]
+    public void A_range_counts_once_although_it_has_a_circuit_at_each_level()
+    {
+        RangeCircuits<IWaiter> circuits = new();
+        circuits.TryOpen(new ReplicaSetId(0), ConsistencyLevel.LocalQuorum, TimeSpan.Zero);
+        circuits.TryOpen(new ReplicaSetId(0), ConsistencyLevel.EachQuorum, TimeSpan.Zero);
+
+        Assert.Equal((2, 1), (circuits.Count, circuits.Ranges));
+    }
+
+    [Fact]
     public void While_nobody_serves_a_request_waits_and_the_first_success_releases_everybody()
     {
         Assert.True(_circuits.TryOpen(s_set, Level, At(0)));
