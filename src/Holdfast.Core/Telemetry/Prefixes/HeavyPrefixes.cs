@@ -44,11 +44,14 @@ internal sealed class HeavyPrefixes
     /// <summary>Of about the last minute.</summary>
     public double RequestsPerSecond => _all.Requests / s_fading.TotalSeconds;
 
-    /// <summary>The name under which a prefix is counted now.</summary>
-    public string NameOf(string prefix) => _listed.Contains(prefix) ? prefix : Rest;
+    /// <summary>The name under which a prefix is counted now: its own, that of its kind, or <see cref="Rest"/>.</summary>
+    public string NameOf(string prefix) =>
+        _listed.Contains(prefix) ? prefix
+        : PrefixRule.KindOf(prefix) is { } kind && _listed.Contains(kind) ? kind
+        : Rest;
 
     /// <param name="now">The time since the start, by a clock that never goes back.</param>
-    public void Add(IEnumerable<PrefixSample> samples, TimeSpan now)
+    public void Add(IReadOnlyCollection<PrefixSample> samples, TimeSpan now)
     {
         var fading = Math.Exp((_fadedAt - now) / s_fading);
         _fadedAt = now;
@@ -62,10 +65,26 @@ internal sealed class HeavyPrefixes
             _all.Add(sample);
             if (sample.Prefix is not ("" or Rest))
             {
-                (CollectionsMarshal.GetValueRefOrAddDefault(_loads, sample.Prefix, out _) ??= new()).Add(sample);
+                LoadOf(sample.Prefix).Add(sample);
             }
         }
 
+        ListHeaviest(now);
+
+        // Only what has not got a name of its own counts for its kind.
+        foreach (var sample in samples.Where(sample => !_listed.Contains(sample.Prefix)))
+        {
+            if (PrefixRule.KindOf(sample.Prefix) is { } kind)
+            {
+                LoadOf(kind).Add(sample with { Witnesses = PrefixRule.Proven });
+            }
+        }
+    }
+
+    private Load LoadOf(string prefix) => CollectionsMarshal.GetValueRefOrAddDefault(_loads, prefix, out _) ??= new();
+
+    private void ListHeaviest(TimeSpan now)
+    {
         var unlisted = _loads.Keys.Where(prefix => !_listed.Contains(prefix)).OrderByDescending(ShareOf).ToList();
         foreach (var (rank, prefix) in unlisted.Index())
         {

@@ -57,6 +57,11 @@ internal sealed class PrefixRule(IEnumerable<string> named)
     /// <param name="witnesses">Those of all keys with the prefix, joined by a bitwise or.</param>
     public static bool MayShow(ulong witnesses) => BitOperations.PopCount(witnesses) >= MinIds;
 
+    /// <summary>Returns a prefix with a star for its first part, such as <c>*:MWSession:</c>, or null if it has only one part.</summary>
+    /// <remarks>Only the first part can be a user's name, so a kind needs no witnesses.</remarks>
+    public static string? KindOf(string prefix) =>
+        prefix.IndexOf(':', StringComparison.Ordinal) is > 0 and var end && end < prefix.Length - 1 ? $"*{prefix[end..]}" : null;
+
     /// <summary>Only a prefix from the settings can have control characters.</summary>
     public static string TextOf(ReadOnlySpan<byte> prefix) =>
         string.Concat(Encoding.UTF8.GetString(prefix).Select(one => char.IsControl(one) ? '?' : one));

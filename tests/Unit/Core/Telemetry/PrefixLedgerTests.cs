@@ -32,6 +32,20 @@ public sealed class PrefixLedgerTests
     }
 
     [Fact]
+    public void Prefixes_without_a_row_count_by_their_kind_and_show_no_first_part()
+    {
+        var fewIds = Sample("alice:MWSession:", requests: 50) with { Witnesses = 0b11111 };
+        var smallWikis = Enumerable.Range(0, 900).Select(wiki => Sample($"wiki{wiki}:echo:seen:", 1));
+
+        Run(120, [Sample("enwiki:MWSession:", 1000), fewIds, .. smallWikis]);
+
+        Assert.Equal(
+            [("enwiki:MWSession:", 51_000L), ("*:echo:seen:", 45_900L), ("*:MWSession:", 2_550L)],
+            _ledger.ReadRecent(_now).Top.Select(row => (row.Prefix, row.Requests))
+        );
+    }
+
+    [Fact]
     public void A_client_that_invents_prefixes_cannot_make_anything_grow()
     {
         for (var round = 0; round < HeavyPrefixes.MaxEverListed + 100; round++)
