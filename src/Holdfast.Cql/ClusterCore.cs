@@ -124,7 +124,9 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
                 Executor.Measure();
                 Control.Maintain();
                 MaintainDataCenters();
-                Telemetry.LogOutage(Executor.Waiting.UnservedRanges, DataCenters.InUse.Ring.ReplicaSets);
+                bool isStarting = DataCenters.InUse.LastServed == TimeSpan.Zero
+                    && Array.Exists(DataCenters.InUse.All, static one => one.State == CoordinatorState.Connecting);
+                Telemetry.LogOutage(Executor.Waiting.UnservedRanges, DataCenters.InUse.Ring.ReplicaSets, isStarting);
             }
 
             if (now >= _measureAt)

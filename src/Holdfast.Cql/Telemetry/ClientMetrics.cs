@@ -111,7 +111,8 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
     /// <summary>Every tenth of a second: logs an outage that lasts, and its end.</summary>
     /// <param name="unserved">Ranges that no coordinator serves now.</param>
     /// <param name="ranges">All ranges.</param>
-    public void LogOutage(int unserved, int ranges)
+    /// <param name="isStarting">True while the first connections are being made. That time is no outage, and a failed one has its own line.</param>
+    public void LogOutage(int unserved, int ranges, bool isStarting)
     {
         if (_outage is not { } outage)
         {
@@ -129,6 +130,10 @@ internal sealed class ClientMetrics(ClusterLock core, IReadOnlyList<CqlStatement
 
                 (_outage, _servedSince, _isOutageLogged) = (null, null, false);
             }
+        }
+        else if (isStarting)
+        {
+            _outage = outage with { Since = core.Now };
         }
         else if (!_isOutageLogged && core.Now - outage.Since >= s_outageLasts && ranges > 0) // without a ring, another line has the reason
         {
