@@ -44,7 +44,20 @@ internal abstract partial class UnixPlatform : Platform
             "holdfast"
         );
 
-    public override void PrepareProcess() => _ = SetMask(0b000_111_111);
+    public override void PrepareProcess()
+    {
+        _ = SetMask(0b000_111_111);
+
+        // TLS in .NET throws for a user without a home, although it needs no file there. All other paths fall back to the root anyway.
+        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")) && !HasHomeInUserDatabase())
+        {
+            Environment.SetEnvironmentVariable("HOME", "/");
+        }
+
+        static bool HasHomeInUserDatabase() =>
+            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify)
+                is not ("" or "/");
+    }
 
     public override PosixSignalRegistration SurviveFileSizeLimit() =>
         PosixSignalRegistration.Create(FileTooLarge, context => context.Cancel = true);
