@@ -74,7 +74,7 @@ internal sealed class HeavyPrefixes
         // Only what has not got a name of its own counts for its kind.
         foreach (var sample in samples.Where(sample => !_listed.Contains(sample.Prefix)))
         {
-            if (PrefixRule.KindOf(sample.Prefix) is { } kind)
+            if (PrefixRule.KindOf(sample.Prefix) is { } kind && kind != sample.Prefix)
             {
                 LoadOf(kind).Add(sample with { Witnesses = PrefixRule.Proven });
             }

@@ -63,7 +63,8 @@ internal sealed class PrefixCounts
         );
         if (tally != default)
         {
-            Stripe.Add(_rule.PrefixOf(Databases.NameOf(key).Span, out var witnesses), witnesses, tally);
+            Span<byte> room = stackalloc byte[PrefixRule.MaxBytes];
+            Stripe.Add(_rule.PrefixOf(Databases.NameOf(key).Span, room, out var witnesses), witnesses, tally);
         }
     }
 

@@ -68,7 +68,8 @@ internal sealed class PrefixRule(IEnumerable<string> named)
 
     /// <summary>Returns the prefix of a name, or nothing. Show it only if <see cref="MayShow"/> agrees.</summary>
     /// <param name="witnesses">One bit that depends on the key's random id, so that n bits prove n different ids. 0 without such an id.</param>
-    public ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name, out ulong witnesses)
+    /// <param name="room">Has <see cref="MaxBytes"/>. It receives the kind of a key whose first part is never shown.</param>
+    public ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> name, Span<byte> room, out ulong witnesses)
     {
         witnesses = Proven;
         foreach (var prefix in _fixed)
@@ -81,15 +82,9 @@ internal sealed class PrefixRule(IEnumerable<string> named)
 
         var start = name[..Math.Min(name.Length, MaxBytes)];
         var first = start[..Math.Max(0, start.IndexOf((byte)':'))];
-        if (!KnownWords.MakeUp(first))
+        if (first.IsEmpty)
         {
-            if (!LooksLikeName(first))
-            {
-                return [];
-            }
-
-            var hasId = KeyNames.IsOfFramework(name) || KeyNames.HasRandomId(name);
-            witnesses = hasId ? 1UL << (int)(KeyNames.HashOfId(name, seed: 0) % 64) : 0;
+            return [];
         }
 
         var length = first.Length + 1;
@@ -98,7 +93,26 @@ internal sealed class PrefixRule(IEnumerable<string> named)
             length += next + 1;
         }
 
+        if (KnownWords.MakeUp(first))
+        {
+            return name[..length];
+        }
+
+        if (!LooksLikeName(first))
+        {
+            return length == first.Length + 1 ? [] : WriteKind(name[first.Length..length], room);
+        }
+
+        var hasId = KeyNames.IsOfFramework(name) || KeyNames.HasRandomId(name);
+        witnesses = hasId ? 1UL << (int)(KeyNames.HashOfId(name, seed: 0) % 64) : 0;
         return name[..length];
+    }
+
+    private static Span<byte> WriteKind(ReadOnlySpan<byte> afterFirstPart, Span<byte> room)
+    {
+        room[0] = (byte)'*';
+        afterFirstPart.CopyTo(room[1..]);
+        return room[..(1 + afterFirstPart.Length)];
     }
 
     private static bool LooksLikeName(ReadOnlySpan<byte> part)

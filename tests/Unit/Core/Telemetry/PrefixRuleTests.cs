@@ -30,17 +30,11 @@ public sealed class PrefixRuleTests
 
     [Theory]
     [InlineData("ID")]
-    [InlineData("ID:session:data")]
     [InlineData("sessionID")]
     [InlineData("secret")]
     [InlineData("alice:cart:#")]
     [InlineData("alice:a_long_name_of_a_field_#")]
     [InlineData("alice:session:4fk29dk38vmq0s7d6a5c4b3e2r1t0p9o:#")]
-    [InlineData("alice@example.org:session:ID")]
-    [InlineData("alice.smith:session:ID")]
-    [InlineData("user17:session:ID")]
-    [InlineData("kQzXbWpLmnRt:token:ID")]
-    [InlineData("qwhzkxnvbrtplmsdfgjcyuaeio:token:ID")]
     [InlineData("deadbeef:ID")]
     [InlineData("xk:ID")]
     [InlineData("\0\u00ff\u0001:ID")]
@@ -48,6 +42,17 @@ public sealed class PrefixRuleTests
     [InlineData("--:ID")]
     [InlineData("")]
     public void Keys_that_may_begin_with_an_id_have_no_prefix(string keys) => Assert.Empty(Shown(keys));
+
+    [Theory]
+    [InlineData("test2wiki:MWSession:ID", "*:MWSession:")]
+    [InlineData("ID:session:data", "*:session:")]
+    [InlineData("alice@example.org:session:ID", "*:session:")]
+    [InlineData("alice.smith:session:ID", "*:session:")]
+    [InlineData("user17:session:ID", "*:session:")]
+    [InlineData("kQzXbWpLmnRt:token:ID", "*:token:")]
+    [InlineData("qwhzkxnvbrtplmsdfgjcyuaeio:token:ID", "*:token:")]
+    public void Keys_that_may_begin_with_an_id_show_only_the_words_after_it(string keys, string kind) =>
+        Assert.Equal([kind], Shown(keys));
 
     [Fact]
     public void An_unknown_name_is_not_shown_for_the_few_sessions_of_one_user() =>
@@ -71,12 +76,13 @@ public sealed class PrefixRuleTests
     {
         Random random = new(1);
         PrefixRule rule = new(named);
+        var room = new byte[PrefixRule.MaxBytes];
         List<PrefixSample> samples = [];
         for (var number = 0; number < count; number++)
         {
             var key = keys.Replace("ID", IdOf(random), StringComparison.Ordinal)
                 .Replace("#", $"{number}", StringComparison.Ordinal);
-            var prefix = PrefixRule.TextOf(rule.PrefixOf(Encoding.Latin1.GetBytes(key), out var witnesses));
+            var prefix = PrefixRule.TextOf(rule.PrefixOf(Encoding.Latin1.GetBytes(key), room, out var witnesses));
             samples.Add(new(prefix, witnesses, new(1, 0, 0)));
         }
 

@@ -140,7 +140,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
         PrefixStripe stripe = new(seed: 1);
         PrefixRule rule = new([]);
         SeenValues seen = new(seed: 1);
-        var (key, value) = (NewKey().Utf8, new byte[100]);
+        var (key, value, room) = (NewKey().Utf8, new byte[100], new byte[PrefixRule.MaxBytes]);
         var least = long.MaxValue;
 
         for (var round = 0; round < 3; round++)
@@ -148,7 +148,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
             var before = GC.GetAllocatedBytesForCurrentThread();
             KeyPick pick = new(seen.HashOf(key.Span), stripe.Pick(), WantsValue: true);
             var kinds = seen.Note(pick, new(1, value.Length) { Exists = true, Checksum = Checksum.Of(value) }, nowMs: 0);
-            stripe.Add(rule.PrefixOf(key.Span, out var witnesses), witnesses, new(1, 1, value.Length, kinds));
+            stripe.Add(rule.PrefixOf(key.Span, room, out var witnesses), witnesses, new(1, 1, value.Length, kinds));
             least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
         }
 
