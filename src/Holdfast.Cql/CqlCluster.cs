@@ -70,6 +70,9 @@ public sealed class CqlCluster : IAsyncDisposable
     /// <summary>True once some coordinator has proved that it reaches a quorum.</summary>
     public bool CanServe => Read(core => core.CanServe);
 
+    /// <summary>True if no data centre has had a quorum for ten seconds. Requests then fail without waiting.</summary>
+    public bool IsInLongOutage => Read(core => core.Executor.IsInLongOutage);
+
     /// <summary>The keyspace of the statements.</summary>
     public string Keyspace => _options.Keyspace;
 

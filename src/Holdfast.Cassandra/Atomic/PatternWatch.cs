@@ -13,6 +13,9 @@ namespace Holdfast.Cassandra.Atomic;
 /// </remarks>
 internal sealed class PatternWatch : IAsyncDisposable
 {
+    /// <summary>The share of its deadline that a request may wait for a look. The rest is for the request itself.</summary>
+    private const double WaitingShare = 0.85;
+
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_connectedInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromMilliseconds(200);
@@ -67,6 +70,9 @@ internal sealed class PatternWatch : IAsyncDisposable
                 : Array.Empty<string>(),
         ];
 
+    /// <summary>Whether a request waits for a look. One partition without replicas must not hold up all sessions.</summary>
+    private bool IsLookDue => !IsFresh(_sight) && (_problem is null || !_cluster.CanServe) && !_cluster.IsInLongOutage;
+
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private long NoticeMs => PatternState.NoticeMsFor(_deadline);
@@ -77,7 +83,7 @@ internal sealed class PatternWatch : IAsyncDisposable
     /// <summary>True if <see cref="PlaceAsync"/> would say <see cref="Placement.Plain"/> at once, as for most requests.</summary>
     public bool IsSurelyPlain(SessionKey key) => IsFresh(_sight) && Guess(key) == Placement.Plain;
 
-    /// <summary>The table of a key. If what is known is too old, it waits for the next look.</summary>
+    /// <summary>The table of a key. If what is known is too old, it waits for a look.</summary>
     /// <exception cref="ClusterFailedException">The patterns cannot be read, and the key is likely to be affected.</exception>
     public async ValueTask<Placement> PlaceAsync(SessionKey key, CancellationToken cancellationToken)
     {
@@ -87,10 +93,13 @@ internal sealed class PatternWatch : IAsyncDisposable
             return Guess(key);
         }
 
-        // One partition without replicas must not hold up all sessions.
-        if (_problem is null || !_cluster.CanServe)
+        if (_sight is null && IsLookDue)
         {
             await nextLook.WaitAsync(cancellationToken);
+        }
+        else
+        {
+            await WaitForLookAsync(cancellationToken);
         }
 
         Placement known = Guess(key);
@@ -118,6 +127,25 @@ internal sealed class PatternWatch : IAsyncDisposable
         }
 
         _closing.Dispose();
+    }
+
+    /// <summary>Goes on waiting through an outage, because a request that is sent into it would begin a deadline of its own.</summary>
+    /// <exception cref="ClusterFailedException">The request has no time left.</exception>
+    private async Task WaitForLookAsync(CancellationToken cancellationToken)
+    {
+        long began = _time.GetTimestamp();
+        for (Task next = _nextLook.Task; IsLookDue && !_closing.IsCancellationRequested; next = _nextLook.Task)
+        {
+            TimeSpan left = (_deadline * WaitingShare) - _time.GetElapsedTime(began);
+            try
+            {
+                await next.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time, cancellationToken);
+            }
+            catch (TimeoutException)
+            {
+                throw new ClusterFailedException(WriteResult.Unavailable(_problem ?? "the cluster does not answer"));
+            }
+        }
     }
 
     private bool IsFresh(Sight? sight) => sight?.AskedAt is { } askedAt && _time.GetElapsedTime(askedAt) < s_freshFor;

@@ -57,6 +57,9 @@ internal sealed partial class RequestExecutor
     /// <summary>True while requests hang, or wait for a range that no coordinator serves.</summary>
     public bool NeedsCoordinators => Waiting.OpenCircuits > 0 || _speculation.IsHanging;
 
+    /// <summary>True during a <see cref="LongOutage"/>.</summary>
+    public bool IsInLongOutage => _options.QueueRequests && _dataCenters.AreUnservedFor(LongOutage.After);
+
     /// <summary>Retries that the budget allows now.</summary>
     public double RetriesLeft => _policy.Remaining(_core.Now);
 
@@ -64,7 +67,7 @@ internal sealed partial class RequestExecutor
     public void Begin(Request request)
     {
         TimeSpan now = _core.Now;
-        request.IsInLongOutage = _options.QueueRequests && _dataCenters.AreUnservedFor(LongOutage.After);
+        request.IsInLongOutage = IsInLongOutage;
         request.Started(now, request.IsInLongOutage ? TimeSpan.Min(_options.Deadline, LongOutage.Deadline) : _options.Deadline);
         _bytes += request.ValueBytes.Length;
         if (++Requests > _options.RequestsMax || _bytes > _options.RequestBytesMax || IsClosed)
