@@ -63,7 +63,7 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
         _truncation = new TableTruncation(
             this, () => _patterns is { HasTables: true } ? [_statements.Truncate, $"TRUNCATE {atomic!.Table}"] : [_statements.Truncate], time, _logger);
         Cluster.Start();
-        _watch = new ClusterWatch(Cluster, options, DeleteReach, time, _logger);
+        _watch = new ClusterWatch(Cluster, options, cluster.Username, DeleteReach, time, _logger);
         _kask = new ClusterEntries(this, _statements, _deleteFallback, _watch.LongestTtl, _deadline, time);
         if (atomic is not null)
         {

@@ -6,7 +6,7 @@ using Holdfast.Cql;
 namespace Holdfast.Cassandra;
 
 /// <summary>Asks the cluster for the <see cref="ClusterFacts"/> that its system tables hold.</summary>
-internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptions options, TimeProvider time)
+internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptions options, string? role, TimeProvider time)
 {
     private static readonly TimeSpan s_clockPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pollEvery = TimeSpan.FromMilliseconds(100);
@@ -22,6 +22,10 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
         string? mode = await ReadSettingAsync("storage_compatibility_mode");
         string? window = await ReadSettingAsync("max_hint_window") ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
         string? diskWarning = await ReadSettingAsync(DiskGuardrail.Setting);
+        int? percentage = int.TryParse(diskWarning, CultureInfo.InvariantCulture, out int read)
+            ? read
+            : earlier?.DiskWarnPercentage;
+        bool? isExempt = percentage > 0 ? await IsSuperuserAsync(cancellationToken) : null;
 
         long began = time.GetTimestamp();
         while ((cluster.ClockOffset is null || cluster.Topology is null) && time.GetElapsedTime(began) < s_clockPatience)
@@ -45,9 +49,8 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
         )
         {
             UnknownStrategy = cluster.Topology?.UnknownStrategy,
-            DiskWarnPercentage = int.TryParse(diskWarning, CultureInfo.InvariantCulture, out int percentage)
-                ? percentage
-                : earlier?.DiskWarnPercentage,
+            DiskWarnPercentage = percentage,
+            IsExemptFromGuardrails = isExempt ?? earlier?.IsExemptFromGuardrails ?? false,
         };
 
         async Task<string?> ReadSettingAsync(string name) =>
@@ -62,5 +65,29 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
             byte[]? value = rows is not null && rows.Read() && !rows.IsNull(0) ? rows.Column(0).ToArray() : null;
             return (result.Outcome == CqlOutcome.Success, value);
         }
+    }
+
+    /// <summary>Returns null if the cluster does not tell. Without authentication, everybody is a superuser.</summary>
+    /// <remarks>A role needs no grant to list itself and the roles from which it inherits.</remarks>
+    private async Task<bool?> IsSuperuserAsync(CancellationToken cancellationToken)
+    {
+        const int SuperColumn = 1;
+        string cql = role is null ? "LIST ROLES" : $"LIST ROLES OF {SchemaText.Literal(role)}";
+        CqlResult result = await cluster.QueryAsync(cql, ConsistencyLevel.One, cancellationToken);
+        using CqlRows? rows = result.Rows;
+        if (rows is null)
+        {
+            return result.Reason?.Contains("not anonymous", StringComparison.Ordinal) is true ? true : null;
+        }
+
+        while (rows.Read())
+        {
+            if (rows.Column(SuperColumn) is [not 0])
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -17,6 +17,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     private readonly CqlCluster _cluster;
     private readonly CassandraStoreOptions _options;
     private readonly DeleteReach? _deletes;
+    private readonly string? _role;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly FindingLog _log;
@@ -34,6 +35,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     public ClusterWatch(
         CqlCluster cluster,
         CassandraStoreOptions options,
+        string? role,
         DeleteReach? deletes,
         TimeProvider time,
         ILogger logger
@@ -41,6 +43,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     {
         _cluster = cluster;
         _options = options;
+        _role = role;
         _deletes = deletes;
         _time = time;
         _logger = logger;
@@ -98,7 +101,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
         {
             if (_facts is null || Now >= _readAt || IsSchemaNew(_facts))
             {
-                ClusterFactsReader reader = new(_cluster, _options, _time);
+                ClusterFactsReader reader = new(_cluster, _options, _role, _time);
                 _facts = await reader.ReadAsync(_facts, _closing.Token).ConfigureAwait(false);
                 _readAt = Now + s_readEvery;
             }

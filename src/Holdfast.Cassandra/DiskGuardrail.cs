@@ -19,7 +19,12 @@ internal static class DiskGuardrail
         Version oldest = StartupChecks.ParseVersion(facts.OldestVersion);
         (string Subject, string Text)? found = facts switch
         {
-            { LacksSchema: true } or { DiskWarnPercentage: > 0 } => null,
+            { LacksSchema: true } or { DiskWarnPercentage: > 0, IsExemptFromGuardrails: false } => null,
+            { DiskWarnPercentage: > 0 } => (
+                "exempt",
+                $"Cassandra applies {Setting} to no superuser, and to nobody without authentication, {Consequence}; "
+                    + "log in with an ordinary role, or watch the disks with node_exporter"
+            ),
             { DiskWarnPercentage: not null } => (
                 "off",
                 $"Cassandra's disk guardrail is off, {Consequence}; set {Setting} to 70 in cassandra.yaml on all nodes"

@@ -50,6 +50,9 @@ internal sealed record ClusterFacts(
     /// <summary>The setting <see cref="DiskGuardrail.Setting"/> of the node that was asked.</summary>
     public int? DiskWarnPercentage { get; init; }
 
+    /// <summary>True for a superuser, and on a cluster without authentication. Cassandra applies no guardrail to them.</summary>
+    public bool IsExemptFromGuardrails { get; init; }
+
     /// <summary>True if the keyspace or the table is missing.</summary>
     public bool LacksSchema => (Replication is null && UnknownStrategy is null) || TableExists == false;
 

@@ -45,6 +45,15 @@ public sealed class StartupChecksTests
         Assert.Contains("data_disk_usage_percentage_warn_threshold", finding.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_disk_guardrail_that_does_not_apply_to_the_role_is_told()
+    {
+        Finding finding = Assert.Single(Judge(s_sound with { IsExemptFromGuardrails = true }));
+
+        Assert.Equal(Check.Disks, finding.Check);
+        Assert.Contains("log in with an ordinary role", finding.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(Week / 7, 0)]
     [InlineData(Week, 1)]
