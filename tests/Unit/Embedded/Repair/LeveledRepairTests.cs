@@ -52,7 +52,9 @@ public sealed class LeveledRepairTests
         await using var store = folder.Open();
         store.UseTinyFiles();
         var mostLevels = 0;
-        for (var step = 0; step < 10; step++)
+
+        // The levels depend on when RocksDB's threads compact, so a few runs need more steps to reach a second one.
+        for (var step = 0; step < (mostLevels < 2 ? 100 : 10); step++)
         {
             var database = s_databases[step < s_databases.Length ? step : random.Next(s_databases.Length)];
             var keys = Enumerable.Range(0, KeysPerDatabase).Select(number => Key($"{number}", database)).ToList();
