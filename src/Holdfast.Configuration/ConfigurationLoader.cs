@@ -53,15 +53,22 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
     /// <param name="arguments">Settings from the command line, which have priority: the name of the option, the setting's path and the text.</param>
     /// <param name="needsSecrets">False if a secret may be in a credential of systemd that this process cannot see.</param>
     /// <param name="isContainer">Whether <see cref="ContainerDefaults"/> hold.</param>
+    /// <param name="moreVariables">They hold where this process has no variable of their name.</param>
     public static LoadedConfiguration Load(
         string? path,
         IReadOnlyList<(string Option, string Path, string Text)>? arguments = null,
         bool needsSecrets = true,
         bool isContainer = false,
-        RedisTranslation? redis = null)
+        RedisTranslation? redis = null,
+        IReadOnlyDictionary<string, string>? moreVariables = null)
     {
         var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
+        foreach (var (name, text) in moreVariables ?? new Dictionary<string, string>())
+        {
+            environment.TryAdd(name, text);
+        }
+
         return path is null
             ? Load("built-in", isContainer ? ContainerDefaults.OpenBuiltIn : OpenBuiltIn, environment, arguments, needsSecrets, isContainer, redis)
             : Load(SettingFormat.Abbreviate(path), () => File.OpenRead(path), environment, arguments, needsSecrets, isContainer, redis);

@@ -83,7 +83,8 @@ internal static class ConfigCommand
 
     /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
     public static LoadedConfiguration Read(
-        ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null)
+        ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
+        IReadOnlyDictionary<string, string>? moreVariables = null)
     {
         var configuration = LoadWith([]);
         return ListingOption.FindFile(parsed, configuration.Options, IsContainer(parsed)) is { } secret
@@ -92,7 +93,7 @@ internal static class ConfigCommand
 
         LoadedConfiguration LoadWith((string, string, string)[] more) => ConfigurationLoader.Load(
             FileOf(parsed), [.. SettingOption.Read(parsed), .. arguments ?? [], .. more], needsSecrets, IsContainer(parsed),
-            RedisServerOption.Translate(parsed, IsContainer(parsed)));
+            RedisServerOption.Translate(parsed, IsContainer(parsed)), moreVariables);
     }
 
     /// <summary>Reports the warnings and errors of a configuration and of its access file. Returns false if there are errors.</summary>
@@ -123,6 +124,27 @@ internal static class ConfigCommand
             : configuration.Warnings.Append(
                 $"{configuration.SourceOf("backup.path").Place}: backup.path: no backups are made, because sessions are in {engine.Name}: "
                 + $"remove it. {engine.BackupAdvice}");
+    }
+
+    /// <summary>As <see cref="Load"/>, with the variables that the unit of systemd would add to this file.</summary>
+    private static LoadedConfiguration? LoadAsUnit(Terminal terminal, ParseResult parsed)
+    {
+        Dictionary<string, string>? variables = null;
+        if (FileOf(parsed) is { Length: > 0 } file && UnitEnvironment.FileFor(file) is { } ofUnit && File.Exists(ofUnit))
+        {
+            try
+            {
+                variables = UnitEnvironment.Parse(File.ReadAllText(ofUnit));
+                terminal.Messages.Inform([$"with the variables of {ofUnit}"]);
+            }
+            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+            {
+                terminal.Messages.Warn([$"{ofUnit} has settings of the service too, but cannot be read: run this as root"]);
+            }
+        }
+
+        var configuration = Read(parsed, needsSecrets: false, moreVariables: variables);
+        return Report(terminal.Messages, configuration, checksListeners: true) ? configuration : null;
     }
 
     private static bool Report(IMessages messages, LoadedConfiguration configuration, bool checksListeners)
@@ -174,7 +196,7 @@ internal static class ConfigCommand
         check.SetAction(parsed =>
         {
             WarnOfUnreadFile(terminal, parsed);
-            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
+            if (LoadAsUnit(terminal, parsed) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
@@ -210,7 +232,7 @@ internal static class ConfigCommand
         AddServeOptions(show);
         show.SetAction(parsed =>
         {
-            if (Load(terminal, parsed, needsSecrets: false, checksListeners: true) is not { } configuration)
+            if (LoadAsUnit(terminal, parsed) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
             }
