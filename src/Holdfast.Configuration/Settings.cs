@@ -276,6 +276,10 @@ internal static class Settings
             "Connections for reads; writes have as many. Each carries many requests at a time."),
         Create("postgres.standby_reads", Boolean(), o => o.Storage.Postgres.ReadsStandbys, (o, v) => o.Storage.Postgres.ReadsStandbys = v,
             "Whether [the standbys answer reads](../storage/postgres.md#read-while-the-primary-is-silent) while the primary is silent. Every commit must wait for a standby in `url`."),
+        Create("postgres.patroni_port", Integer(0, 65_535), o => o.Storage.Postgres.PatroniPort, (o, v) => o.Storage.Postgres.PatroniPort = v,
+            "The port of Patroni's REST API on each host in `url`, with TLS if `url` has `sslrootcert`. The status then says [whether a failover would work](../storage/postgres.md#whether-a-failover-would-work). 0 turns that off."),
+        Create("postgres.etcd_metrics_port", Integer(0, 65_535), o => o.Storage.Postgres.EtcdMetricsPort, (o, v) => o.Storage.Postgres.EtcdMetricsPort = v,
+            "With `patroni_port`: the port on 127.0.0.1 at which this machine's member of etcd serves its metrics without TLS. 0 leaves etcd out."),
     ];
 
     private static IEnumerable<Setting> KaskCassandraKeys() =>

@@ -75,7 +75,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger,
-            options.ReadsStandbys
+            options.ReadsStandbys,
+            hasPatroni: options.PatroniPort != 0
         );
         StoreMetrics metrics = _metrics = new(meters, Hosts);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;

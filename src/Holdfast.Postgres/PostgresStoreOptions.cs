@@ -41,4 +41,10 @@ public sealed class PostgresStoreOptions
 
     /// <summary><c>postgres.standby_reads</c>.</summary>
     internal bool ReadsStandbys { get; set; }
+
+    /// <summary><c>postgres.patroni_port</c>; 0 for none.</summary>
+    internal int PatroniPort { get; set; }
+
+    /// <summary><c>postgres.etcd_metrics_port</c>; 0 for none.</summary>
+    internal int EtcdMetricsPort { get; set; }
 }

@@ -6,7 +6,7 @@ namespace Holdfast.Postgres;
 /// <summary>The metrics <c>holdfast_postgres_*</c>.</summary>
 internal sealed class StoreMetrics : IDisposable
 {
-    private const string MeterName = "Holdfast.Postgres";
+    public const string MeterName = "Holdfast.Postgres";
 
     private readonly Meter? _ownMeter;
     private readonly Counter<long> _statements;

@@ -60,12 +60,15 @@ groups:
           summary: 'Instance {{ $labels.instance }} finds the clock of {{ $labels.clock }} wrong by {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresclockwrong
-      # Only the set-up of 'holdfast setup' has this job. Each Patroni there uses the etcd of its own machine.
+      # The first part needs postgres.patroni_port. Only the set-up of 'holdfast setup' has the job of the rest.
       - alert: PostgresFailoverUnready
-        expr: up{job="holdfast-patroni"} == 0 or time() - patroni_dcs_last_seen{job="holdfast-patroni"} > 60
+        expr: |
+          max by (job, cause) (holdfast_postgres_failover_unready) == 1
+          or up{job="holdfast-patroni"} == 0
+          or time() - patroni_dcs_last_seen{job="holdfast-patroni"} > 60
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: 'Patroni or etcd does not work on {{ $labels.instance }}: losing another machine could stop all writes'
+          summary: 'Losing a machine could stop all writes: {{ with $labels.cause }}a failover would not work (cause: {{ . }}), and holdfast status has the remedy{{ else }}Patroni or etcd does not work on {{ $labels.instance }}{{ end }}'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#postgresfailoverunready

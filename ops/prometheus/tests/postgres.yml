@@ -85,6 +85,20 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="PostgresClockWrong", alertstate="firing", clock="db1:5432", instance="a", job="holdfast", severity="ticket"}', value: 1 }
 
+  - name: a failover that would not work is one ticket with its cause, and a reboot is none
+    interval: 15s
+    input_series:
+      - { series: 'holdfast_postgres_failover_unready{job="holdfast", instance="a", cause="paused"}', values: "0x8 1x80" }
+      - { series: 'holdfast_postgres_failover_unready{job="holdfast", instance="b", cause="paused"}', values: "0x8 1x80" }
+      - { series: 'holdfast_postgres_failover_unready{job="holdfast", instance="a", cause="etcd"}', values: "0x40 1x20 0x28" }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertname="PostgresFailoverUnready"}', exp_samples: [] }
+      - { eval_time: 10m, expr: 'ALERTS{alertname="PostgresFailoverUnready", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 15m
+        expr: ALERTS{alertname="PostgresFailoverUnready", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="PostgresFailoverUnready", alertstate="firing", cause="paused", job="holdfast", severity="ticket"}', value: 1 }
+
   - name: a dead Patroni or etcd is a ticket
     interval: 15s
     input_series:

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
+using Holdfast.Engines.Postgres.Failover;
 using Holdfast.Health;
 using Holdfast.Postgres;
 using Holdfast.Postgres.Connecting;
@@ -15,6 +16,7 @@ namespace Holdfast.Engines.Postgres;
 internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time) : IEngine, IHosts
 {
     private PostgresSessionStore? _store;
+    private FailoverWatch? _failover;
 
     /// <summary>Null unless the password comes from a file.</summary>
     public Func<string>? ReadPassword { get; init; }
@@ -58,10 +60,18 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, dataFolder: null);
-        return _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
+        var questions = CreateFailoverQuestions();
+        _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
+        _failover = questions is null ? null : new(questions, _store.Hosts.Read, time);
+        FailoverWatch.Export(_failover, meters.Create(StoreMetrics.MeterName));
+        return _store;
     }
 
-    public ValueTask CloseAsync() => Store.DisposeAsync();
+    public async ValueTask CloseAsync()
+    {
+        await (_failover?.DisposeAsync() ?? default);
+        await Store.DisposeAsync();
+    }
 
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
@@ -69,23 +79,24 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
         var standbyProblem = Store.StandbyReads?.FindProblem();
         var clockWarning = Store.Hosts.Clocks.Warning;
+        var obstacle = _failover?.Obstacle;
         string?[] warnings =
         [
+            obstacle is null ? null : $"A failover would not work now: {obstacle.Problem}. {obstacle.Remedy}.",
             Store.Hosts.Loss,
             clockWarning,
             Store.Vacuum.Warning,
             .. Store.StandbyReads is null ? [] : StandbyReadGaps.Find(Store.Hosts.Read()),
             standbyProblem is null ? null : $"Standby reads are not ready, so reads wait for a silent primary: {standbyProblem}.",
         ];
-        if ((clockWarning ?? standbyProblem) is not null && status.Health == StatusHealth.Healthy)
+        var risk =
+            clockWarning is not null ? "a clock is wrong"
+            : obstacle is not null ? $"a failover would not work now: {obstacle.Problem}"
+            : standbyProblem is not null ? "standby reads are not ready"
+            : null;
+        if (risk is not null && status.Health == StatusHealth.Healthy)
         {
-            status = status with
-            {
-                Health = StatusHealth.Degraded,
-                Summary = clockWarning is null
-                    ? "All sessions are served, but standby reads are not ready."
-                    : "All sessions are served, but a clock is wrong.",
-            };
+            status = status with { Health = StatusHealth.Degraded, Summary = $"All sessions are served, but {risk}." };
         }
 
         return status with
@@ -120,4 +131,9 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
                 .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),
         ];
     }
+
+    private FailoverQuestions? CreateFailoverQuestions() =>
+        options.PatroniPort == 0
+            ? null
+            : new(options.PatroniPort, options.EtcdMetricsPort, Destination.Parse(options.Url!).AuthorityFile);
 }

@@ -53,7 +53,7 @@ internal static class StandbyCheck
             : new(
                 StopVerdict.NotNow,
                 $"without {asked.Address}, no write would succeed: a commit needs {copies.Required} synchronous standby, and "
-                    + $"{left} would be left. Add a standby first. Only if no instance has postgres.standby_reads, "
+                    + $"{left} would be left. Add a standby first. Only without Patroni, and if no instance has postgres.standby_reads, "
                     + "you can clear synchronous_standby_names on the primary instead."
             );
     }

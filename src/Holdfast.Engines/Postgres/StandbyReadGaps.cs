@@ -25,7 +25,7 @@ internal static class StandbyReadGaps
         {
             yield return $"{standby.Address} is an asynchronous standby. If it has received more than the standby that a failover promotes, "
                 + $"reads wait until it is rewound. If this lasts, list it in synchronous_standby_names, {WithPatroni} "
-                + $"-s synchronous_node_count={hosts.Count - 1}";
+                + $"-s synchronous_mode=quorum. Patroni 3 takes -s synchronous_node_count={hosts.Count - 1} instead";
         }
     }
 }

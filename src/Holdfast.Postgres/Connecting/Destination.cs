@@ -14,6 +14,9 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
 
     public string Database => settings.Database ?? User;
 
+    /// <summary>The file of <c>sslrootcert</c>; null for none.</summary>
+    public string? AuthorityFile => settings.RootCertificate;
+
     /// <summary>The certificates, the key and the password file, as far as they are named.</summary>
     public IEnumerable<string> Files =>
         new[] { settings.RootCertificate, settings.SslCertificate, settings.SslKey, settings.Passfile }.OfType<string>();

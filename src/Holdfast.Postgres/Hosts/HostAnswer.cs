@@ -29,6 +29,9 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
     /// <summary>The name that the host's settings give it as a standby, whatever its role. Null if that is not known.</summary>
     public string? ConfiguredName { get; init; }
 
+    /// <summary>True if <c>ALTER SYSTEM</c> has set its <c>synchronous_standby_names</c>. Only asked beside Patroni.</summary>
+    public bool HasPinnedStandbys { get; init; }
+
     /// <summary>Null on a standby, and with a <see cref="ReceiptProblem"/>.</summary>
     public Markers? Markers { get; init; }
 

@@ -27,14 +27,24 @@ internal sealed class HostWatch : IAsyncDisposable
 
     /// <param name="servers">One for each host.</param>
     /// <param name="connections">How many the requests may have.</param>
-    public HostWatch(IEnumerable<Server> servers, int connections, TimeProvider time, ILogger logger, bool readsStandbys = false)
+    public HostWatch(
+        IEnumerable<Server> servers,
+        int connections,
+        TimeProvider time,
+        ILogger logger,
+        bool readsStandbys = false,
+        bool hasPatroni = false
+    )
     {
         _servers = [.. servers];
         _election = new Election([.. _servers.Select(server => server.Address)], needsMajority: readsStandbys);
         _lostWrites = new LostWrites(logger);
         (_connections, _time, _logger, _started) = (connections, time, logger, time.GetTimestamp());
         Clocks = new ClockWatch(_servers.Length, () => Now, time, logger);
-        _pollers = [.. _servers.Select((server, host) => new HostPoller(host, server, new Probe(readsStandbys), this, time))];
+        _pollers =
+        [
+            .. _servers.Select((server, host) => new HostPoller(host, server, new Probe(readsStandbys, hasPatroni), this, time)),
+        ];
         _watching = Task.WhenAll(_pollers.Select(poller => Task.Run(poller.RunAsync)));
     }
 

@@ -7,7 +7,8 @@ namespace Holdfast.Postgres.Hosts;
 
 /// <summary>The questions to a host. Only the first must be answered, because providers refuse some of the others. One call at a time.</summary>
 /// <param name="readsStandbys">Whether to ask what only standby reads need, which takes the role <c>pg_monitor</c>.</param>
-internal sealed class Probe(bool readsStandbys = false)
+/// <param name="hasPatroni">Whether to ask who has set the synchronous standbys, which takes that role too.</param>
+internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
 {
     private const string RoleSql = """
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
@@ -26,6 +27,9 @@ internal sealed class Probe(bool readsStandbys = false)
 
     private const string CommitLevelIsGlobalSql =
         "SELECT source IN ('configuration file', 'command line') FROM pg_settings WHERE name = 'synchronous_commit'";
+
+    private const string PinnedSql =
+        "SELECT coalesce(sourcefile LIKE '%postgresql.auto.conf', false) FROM pg_settings WHERE name = 'synchronous_standby_names'";
 
     private const string StreamSql = $"SELECT conninfo, timeline FROM {StandbyTimelines.StreamSql}";
 
@@ -98,6 +102,8 @@ internal sealed class Probe(bool readsStandbys = false)
             ConfiguredName = readsStandbys
                 ? await AskAsync(connection, NameSql, row => row.GetString(0)).ConfigureAwait(false)
                 : null,
+            HasPinnedStandbys =
+                hasPatroni && await AskAsync(connection, PinnedSql, row => row.GetBoolean(0)).ConfigureAwait(false),
         };
         if (role.IsStandby)
         {

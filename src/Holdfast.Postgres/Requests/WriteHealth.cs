@@ -8,7 +8,8 @@ internal sealed class WriteHealth(HostWatch hosts)
 {
     public const string NoStandby =
         "the primary waits for a synchronous standby that does not confirm commits. "
-        + "Start the standby. Only if no instance has postgres.standby_reads, you can clear synchronous_standby_names on the primary";
+        + "Start the standby. Only without Patroni, and if no instance has postgres.standby_reads, "
+        + "you can clear synchronous_standby_names on the primary";
 
     private const string ReadOnly =
         "the primary is read-only for Holdfast's user. Providers do that when its disk is nearly full, and in a blue/green "

@@ -1,0 +1,88 @@
+using System.Diagnostics.Metrics;
+using Holdfast.Postgres.Hosts;
+
+namespace Holdfast.Engines.Postgres.Failover;
+
+/// <summary>Asks Patroni and etcd every few seconds whether a failover would work. It changes nothing there. Thread-safe.</summary>
+internal sealed class FailoverWatch : IAsyncDisposable
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(3);
+
+    private readonly FailoverQuestions _questions;
+    private readonly Func<IReadOnlyList<HostReport>> _readHosts;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _closing = new();
+    private readonly Task _watching;
+
+    /// <summary>The last round of each Patroni, and the timestamp at which this instance first saw it.</summary>
+    private readonly Dictionary<string, (long Round, long SeenAt)> _rounds = [];
+
+    private volatile FailoverObstacle? _obstacle = new("patroni", "Patroni has not answered yet", "Ask again in a moment");
+
+    /// <param name="questions">This takes them over.</param>
+    public FailoverWatch(FailoverQuestions questions, Func<IReadOnlyList<HostReport>> readHosts, TimeProvider time)
+    {
+        (_questions, _readHosts, _time) = (questions, readHosts, time);
+        _watching = Task.Run(WatchAsync);
+    }
+
+    /// <summary>Null if a failover would work.</summary>
+    public FailoverObstacle? Obstacle => _obstacle;
+
+    /// <param name="watch">Null if there is none. The series are 0 then.</param>
+    public static void Export(FailoverWatch? watch, Meter meter) =>
+        meter.CreateObservableGauge(
+            "holdfast_postgres_failover_unready",
+            () =>
+                FailoverRule.Causes.Select(cause => new Measurement<int>(
+                    watch?.Obstacle?.Cause == cause ? 1 : 0,
+                    KeyValuePair.Create<string, object?>("cause", cause)
+                )),
+            description: "1 if postgres.patroni_port is set, and Patroni would not replace a lost primary now"
+        );
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync();
+        await _watching;
+        _closing.Dispose();
+        _questions.Dispose();
+    }
+
+    private async Task WatchAsync()
+    {
+        while (!_closing.IsCancellationRequested)
+        {
+            _obstacle = FailoverRule.Judge(await AskAsync(_closing.Token));
+            await Task.Delay(s_interval, _time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<FailoverFacts> AskAsync(CancellationToken closing)
+    {
+        var hosts = _readHosts();
+        var etcd = _questions.AskEtcdAsync(closing);
+        var members = await Task.WhenAll(hosts.Select(host => _questions.AskPatroniAsync(host.Address.Name, closing)));
+        return new([.. members.Select(WithIdleTime)], await etcd)
+        {
+            PinnedHosts = [.. hosts.Where(host => host.Answer is { HasPinnedStandbys: true }).Select(host => host.Address.Name)],
+            FreeBytes = FailoverQuestions.ReadFreeBytes(),
+            MaxLagBytes = members.FirstOrDefault(one => one.IsLeader) is { } leader
+                ? await _questions.AskLagLimitAsync(leader.Host, closing)
+                : null,
+        };
+    }
+
+    private PatroniAnswer WithIdleTime(PatroniAnswer answer)
+    {
+        if (!_rounds.TryGetValue(answer.Host, out var last) || last.Round != answer.LastRound)
+        {
+            _rounds[answer.Host] = last = (answer.LastRound, _time.GetTimestamp());
+        }
+
+        return answer with
+        {
+            IdleFor = _time.GetElapsedTime(last.SeenAt),
+        };
+    }
+}

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using Holdfast.Engines.Postgres.Failover;
+using Xunit;
+
+namespace Holdfast.Tests.Engines.Postgres.Failover;
+
+/// <summary>The answers have the fields of Patroni 3.0 and 4.0. The game day holds the rule against the real programs.</summary>
+public sealed class FailoverRuleTests
+{
+    private const string Primary = """ "role": "primary", "state": "running" """;
+    private const string Quorum = """ "role": "replica", "state": "running", "quorum_standby": true """;
+    private const string Asynchronous = """ "role": "replica", "state": "running" """;
+
+    private static readonly FailoverFacts s_sound = FactsOf(Primary, Quorum, Quorum);
+
+    [Theory]
+    [InlineData(Primary, Quorum, null)]
+    [InlineData(""" "role": "master", "state": "running" """, Asynchronous + """, "sync_standby": true""", null)]
+    [InlineData(Primary + """, "pause": true""", Quorum, "paused")]
+    [InlineData(Primary + """, "cluster_unlocked": true""", Quorum, "leader")]
+    [InlineData(""" "role": "primary", "state": "stopped" """, Quorum, "leader")]
+    [InlineData(Primary, Asynchronous, "standby")]
+    [InlineData(Primary, Quorum + """, "tags": {"nofailover": true}""", "standby")]
+    [InlineData(Primary, """ "role": "replica", "state": "starting", "sync_standby": true """, "standby")]
+    public void A_failover_needs_a_leader_and_a_standby_that_Patroni_would_promote(string first, string second, string? cause) =>
+        Assert.Equal(cause, FailoverRule.Judge(FactsOf(first, second, Asynchronous))?.Cause);
+
+    [Theory]
+    [InlineData(1, 1, 1, null)]
+    [InlineData(1, 1, 0, "etcd has no spare member")]
+    [InlineData(0, 0, 0, "etcd on this machine has no quorum, and without one Patroni keeps no primary")]
+    public void Etcd_needs_a_spare_member(int hasLeader, int second, int third, string? problem)
+    {
+        var etcd = EtcdAnswer.Parse(
+            $$"""
+            # HELP etcd_server_has_leader Whether or not a leader exists. 1
+            etcd_network_active_peers{Local="a",Remote="replaced"} 0
+            etcd_network_active_peers{Local="a",Remote="b"} {{second}}
+            etcd_network_active_peers{Local="a",Remote="c"} {{third}}
+            etcd_server_has_leader {{hasLeader}}
+            """.ReplaceLineEndings("\n")
+        );
+
+        Assert.Equal(problem, FailoverRule.Judge(s_sound with { Etcd = etcd })?.Problem);
+    }
+
+    [Fact]
+    public void A_lost_quorum_is_named_and_not_the_missing_leader_that_follows_from_it() =>
+        Assert.Equal(
+            "etcd",
+            FailoverRule.Judge(FactsOf(Quorum, Quorum, Quorum) with { Etcd = new(HasQuorum: false, Peers: 0) })?.Cause
+        );
+
+    [Theory]
+    [InlineData(1L << 20, "disk")]
+    [InlineData(1L << 30, "etcd")]
+    [InlineData(null, "etcd")]
+    public void A_full_disk_is_named_and_not_the_etcd_that_it_has_stopped(long? freeBytes, string cause) =>
+        Assert.Equal(cause, FailoverRule.Judge(s_sound with { FreeBytes = freeBytes, Etcd = new(false, 0) })?.Cause);
+
+    [Theory]
+    [InlineData(11, null, null)]
+    [InlineData(15, null, "Patroni on db1 has stalled, or cannot read etcd")]
+    [InlineData(0, "Connection refused", "Patroni on db1 does not answer (Connection refused)")]
+    public void Each_Patroni_must_make_its_rounds(int idleSeconds, string? silence, string? problem)
+    {
+        var first = s_sound.Members[0] with { IdleFor = TimeSpan.FromSeconds(idleSeconds), Problem = silence };
+
+        Assert.Equal(problem, FailoverRule.Judge(s_sound with { Members = [first, .. s_sound.Members.Skip(1)] })?.Problem);
+    }
+
+    [Fact]
+    public void Settings_that_hinder_a_promotion_have_their_remedy()
+    {
+        var pinned = FailoverRule.Judge(s_sound with { PinnedHosts = ["db2"] })!;
+        var limited = FailoverRule.Judge(s_sound with { MaxLagBytes = 1 << 20 })!;
+
+        Assert.Contains("on db2", pinned.Problem, StringComparison.Ordinal);
+        Assert.Contains("ALTER SYSTEM RESET", pinned.Remedy, StringComparison.Ordinal);
+        Assert.Contains("-s maximum_lag_on_failover=1125899906842624", limited.Remedy, StringComparison.Ordinal);
+    }
+
+    private static FailoverFacts FactsOf(params string[] answers) =>
+        new(
+            [
+                .. answers.Select(
+                    (fields, index) =>
+                        PatroniAnswer.Parse(
+                            $"db{index + 1}",
+                            JsonElement.Parse($$"""{"dcs_last_seen": 1799099255, {{fields}} }""")
+                        )
+                ),
+            ],
+            new(HasQuorum: true, Peers: 2)
+        )
+        {
+            MaxLagBytes = 1L << 50,
+        };
+}
