@@ -88,7 +88,13 @@ internal sealed class ProxyServer : IAsyncDisposable
             _options.Admin.ListenAddress,
             ScrapeEndpoint.Create(_host.Services, isAdmin: _ => true),
             () =>
-                ProxyStatus.Read(services, addresses, started, _listeners.FindLockout(), _files.Findings) with
+                ProxyStatus.Read(
+                    services,
+                    addresses,
+                    started,
+                    _listeners.FindLockout(),
+                    [.. _files.Findings, .. ReplacedProgram.Find()]
+                ) with
                 {
                     Ports = _listeners.ForClients.ReadUsage(),
                 },

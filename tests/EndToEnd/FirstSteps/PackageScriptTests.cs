@@ -7,21 +7,20 @@ public sealed class PackageScriptTests
 {
     [Theory]
     [InlineData("postinst configure", "daemon-reload", "enable --now holdfast")]
-    [InlineData("postinst configure 0.3.0", "daemon-reload", "try-restart holdfast-proxy", "try-restart holdfast")]
     [InlineData("prerm upgrade 0.4.0")]
     [InlineData("prerm remove", "disable --now holdfast-proxy.socket holdfast-proxy", "disable --now holdfast.socket holdfast")]
-    public async Task The_proxy_is_never_enabled_restarts_only_if_it_runs_and_ends_with_the_package(
-        string call,
-        params string[] expected
-    ) => Assert.Equal(expected, await RunAsync(call, "true"));
+    public async Task The_proxy_is_never_enabled_and_ends_with_the_package(string call, params string[] expected) =>
+        Assert.Equal(expected, await RunAsync(call, "true"));
 
-    [Fact]
-    public async Task A_proxy_that_cannot_start_does_not_keep_the_instance_from_its_upgrade()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_upgrade_restarts_only_the_instance_and_tells_of_a_running_proxy(bool hasProxy)
     {
-        string[] printed = await RunAsync("postinst configure 0.3.0", "[ \"$2\" != holdfast-proxy ]");
+        string[] printed = await RunAsync("postinst configure 0.3.0", hasProxy ? "true" : "[ \"$2\" != is-active ]");
 
-        Assert.Contains("try-restart holdfast", printed);
-        Assert.Contains(printed, line => line.Contains("the proxy has not started", StringComparison.Ordinal));
+        Assert.Equal(["try-restart holdfast"], printed.Where(line => line.Contains("restart ", StringComparison.Ordinal)));
+        Assert.Equal(hasProxy, printed.Any(line => line.Contains("the proxy keeps running", StringComparison.Ordinal)));
     }
 
     /// <param name="result">The last command of the stand-in.</param>

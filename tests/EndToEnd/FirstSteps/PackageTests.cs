@@ -29,7 +29,7 @@ public sealed partial class PackageTests : IDisposable
         string package = Assert.Single(_folder.GetFiles("holdfast_*.deb")).FullName;
         string archive = await RunAsync("tar", "-tzf", Assert.Single(_folder.GetFiles("holdfast-*-linux-*.tar.gz")).FullName);
         Assert.All([.. s_units, "holdfast.yaml", "proxy.yaml", "README.md"], file => Assert.Contains($"/{file}\n", archive, StringComparison.Ordinal));
-        Assert.Equal("/etc/holdfast/holdfast.yaml\n/etc/holdfast/proxy.yaml\n", await RunAsync("dpkg-deb", "--info", package, "conffiles"));
+        Assert.Equal("/etc/holdfast/holdfast.yaml\n/etc/holdfast/proxy.yaml\n/etc/needrestart/conf.d/holdfast.conf\n", await RunAsync("dpkg-deb", "--info", package, "conffiles"));
         Assert.Matches(@"libc6 \(>= 2\.\d+\)", await RunAsync("dpkg-deb", "--field", package, "Depends"));
 
         try
