@@ -12,9 +12,15 @@ namespace Holdfast.Cli;
 /// <summary>Sends requests of operators to a running server, and explains failures.</summary>
 internal static class AdminClient
 {
+    private const string EnabledUnits = "/etc/systemd/system/multi-user.target.wants";
+
     public static string PermissionRemedy => Platform.Current.Hints.SocketPermission;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>systemd has a link for each unit that is enabled.</summary>
+    private static bool HasOnlyProxy =>
+        File.Exists($"{EnabledUnits}/holdfast-proxy.service") && !File.Exists($"{EnabledUnits}/holdfast.service");
 
     /// <summary>No proxy: the listener is on this machine. No time limit: some answers take as long as the disk does.</summary>
     public static HttpClient Connect(AdminListener admin)
@@ -153,6 +159,11 @@ internal static class AdminClient
                 admin.IsProxy
                     ? $"no proxy answers at {places}. Is it running? Give its --config, or the URL of its admin port with --admin."
                     : $"no Holdfast answers at {places}. Is it running? Give the --port, --data or --config that it was started with."
+                        + (
+                            HasOnlyProxy
+                                ? " This machine has a proxy, which cannot answer this: run it on the machine of an instance."
+                                : ""
+                        )
             )
             {
                 MayPass = true,

@@ -13,12 +13,18 @@ internal static class SetupCommand
         Argument<string[]> stores = new("HOST") { Description = "The names of the three machines for Holdfast and PostgreSQL." };
         Option<string?> web = new("--web")
         {
-            Description = "The names of the web servers, for the targets of Prometheus.",
+            Description = "Adds web servers to the targets of Prometheus.",
             HelpName = "HOST,HOST",
+        };
+        Option<int?> debian = new("--debian")
+        {
+            Description =
+                "The release of Debian on the three machines of a new site: 12 or 13. By default 13, unless this machine has 12.",
+            HelpName = "RELEASE",
         };
         Option<string> folder = new("--folder")
         {
-            Description = "Where the files go. A second run keeps the secrets that it finds there.",
+            Description = "Where the files go. A second run keeps the settings and secrets that it finds there.",
             HelpName = "FOLDER",
             DefaultValueFactory = _ => "holdfast-setup",
         };
@@ -29,12 +35,13 @@ internal static class SetupCommand
         {
             stores,
             web,
+            debian,
             folder,
         };
         command.SetAction(parsed =>
             Run(
                 terminal,
-                new(parsed.GetValue(stores) ?? [], parsed.GetValue(web)?.Split(',') ?? []),
+                new(parsed.GetValue(stores) ?? [], parsed.GetValue(web)?.Split(',') ?? []) { Debian = parsed.GetValue(debian) },
                 parsed.GetRequiredValue(folder)
             )
         );
@@ -56,9 +63,9 @@ internal static class SetupCommand
             terminal.Output.WriteLine(
                 $"""
                 The files are in {folder}, with {secrets}. Keep that folder safe.
-                  {string.Join(", ", hosts.Stores)}: copy each folder to its machine, and run its script 'install' as root
-                  web: the same, on each web server
-                  prometheus: the configuration and the targets for Prometheus
+                  apply: this script installs them on {string.Join(", ", hosts.Stores)}, or on the web servers that you name
+                  settings.yaml: your own settings
+                  prometheus: copy this to the machine for the alerts, and run its script 'install' as root
                   secrets/redis-password: the password for your applications
                 """,
                 Style.Plain

@@ -9,7 +9,10 @@ internal sealed class SetupFolder(string root)
     public bool Has(string name) => Path.Exists(Path.Combine(root, name));
 
     /// <summary>Returns null for a missing file.</summary>
-    public string? Read(string name) => Has(name) ? File.ReadAllText(Path.Combine(root, name)).Trim() : null;
+    public string? Read(string name) => ReadWhole(name)?.Trim();
+
+    /// <summary>As <see cref="Read"/>, with the white space at both ends.</summary>
+    public string? ReadWhole(string name) => Has(name) ? File.ReadAllText(Path.Combine(root, name)) : null;
 
     /// <summary>Replaces a file in one step, so that a full disk leaves no half of a secret.</summary>
     public void Write(string name, string text)

@@ -1,96 +1,94 @@
-using System.Text.RegularExpressions;
-
 namespace Holdfast.Setup;
 
-/// <summary>Fills the files of the folder <c>Templates</c> with the names and secrets of a site.</summary>
-internal static partial class SiteFiles
+/// <summary>Writes the folder of each machine from the templates, and from the names, settings and secrets of a site.</summary>
+internal static class SiteFiles
 {
     /// <summary>All web servers share one certificate with this name, so a new one needs no new files.</summary>
     private const string ProxyName = "holdfast-proxy";
 
-    private static readonly string[] s_filesOfInstance = ["redis-password", "postgres-password", "listing-key"];
+    private const string Receivers = "prometheus/alertmanager.yml";
+
+    private static readonly string[] s_filesOfInstance = ["redis-password", "postgres-password", "move-password", "listing-key"];
 
     /// <summary>Returns whether this was the first run in the folder.</summary>
     public static bool Write(SiteHosts hosts, SetupFolder folder, DateTimeOffset now)
     {
         var isNew = !folder.Has("web/proxy.yaml");
-        hosts = Remember(hosts, folder);
+        hosts = hosts.Remember(folder, isNew);
         SiteSecrets secrets = new(folder, isNew, now);
         var authority = SiteCertificates.Split(secrets.Authority).Certificate;
-        var values = s_filesOfInstance
-            .Concat(["superuser-password", "replication-password"])
-            .ToDictionary(name => name, secrets.PasswordOf);
-        values["etcd-members"] = string.Join(',', hosts.Stores.Select(host => $"{host}=https://{host}:2380"));
+        var values = ValuesOf(hosts, secrets);
+        var own = KeepOwn(SiteSettings.FileName, "site/settings.yaml");
+        var settings = SiteSettings.Join(own, SiteTemplates.Fill("store/holdfast.yaml", values));
+        KeepOwn(Receivers, "site/alertmanager.yml");
+
+        WrittenVersions.Note(folder, hosts.Stores); // version 0.6 has kept no record
         foreach (var host in hosts.Stores)
         {
             values["host"] = host;
             values["etcd-peers"] = string.Join(',', hosts.Stores.Except([host]).Select(peer => $"https://{peer}:2379"));
-            Fill("store", host, secrets.CertificateOf(host, isMember: true));
-            Array.ForEach(s_filesOfInstance, name => folder.Write($"{host}/{name}", values[name]));
+            Fill("store", host);
+            folder.Write($"{host}/holdfast.yaml", settings);
+            WriteIdentity($"{host}/", secrets.CertificateOf($"machines/{host}", host, isMember: true));
+            WriteIdentity($"{host}/instance-", secrets.CertificateOf($"instances/{host}", host, isMember: false));
+            Array.ForEach(s_filesOfInstance, name => folder.Write($"{host}/{name}", values.GetValueOrDefault(name, "")));
         }
 
-        Fill("web", "web", secrets.CertificateOf(ProxyName, isMember: false));
-        Fill("prometheus", "prometheus", identity: null);
+        WriteIdentity("web/", secrets.CertificateOf(ProxyName, ProxyName, isMember: false));
+        Fill("web", "web");
+        Fill("prometheus", "prometheus");
+        folder.Write("apply", SiteTemplates.Fill("site/apply", values));
+        var written = WrittenVersions.Note(folder, hosts.Stores);
+        foreach (var target in hosts.Stores.Concat(["web", "prometheus"]))
+        {
+            folder.Write($"{target}/ca.pem", authority);
+            folder.Write($"{target}/common.sh", SiteTemplates.Read("site/common.sh"));
+            folder.Write($"{target}/written", written);
+        }
+
         return isNew;
 
-        void Fill(string kind, string target, string? identity)
+        string KeepOwn(string name, string template)
         {
-            foreach (var (name, template) in ReadTemplates(kind))
+            if (!folder.Has(name))
             {
-                folder.Write($"{target}/{name}", Placeholder().Replace(template, ValueOf));
+                folder.Write(name, SiteTemplates.Read(template));
             }
 
-            folder.Write($"{target}/ca.pem", authority);
-            if (identity is not null)
+            return folder.ReadWhole(name)!;
+        }
+
+        void Fill(string kind, string target)
+        {
+            foreach (var name in SiteTemplates.List(kind).Except(["holdfast.yaml"]))
             {
-                var (certificate, key) = SiteCertificates.Split(identity);
-                folder.Write($"{target}/cert.pem", certificate);
-                folder.Write($"{target}/key.pem", key);
+                folder.Write($"{target}/{name}", SiteTemplates.Fill($"{kind}/{name}", values));
             }
         }
 
-        string ValueOf(Match placeholder) =>
-            placeholder.Groups[1].Value.Split(':') switch
-            {
-                ["stores", var port] => string.Join(',', hosts.Stores.Select(host => $"{host}:{port}")),
-                ["web", var port] => string.Join(',', hosts.WebServers.Select(host => $"{host}:{port}")),
-                var name => values[name[0]],
-            };
-    }
-
-    /// <summary>The members of etcd do not change with their files. The web servers stay, unless others are named.</summary>
-    private static SiteHosts Remember(SiteHosts hosts, SetupFolder folder)
-    {
-        var (stores, web) = (
-            Read("secrets/stores") ?? hosts.Stores,
-            hosts.WebServers is [] ? Read("secrets/web-servers") ?? [] : hosts.WebServers
-        );
-        if (!stores.ToHashSet().SetEquals(hosts.Stores))
+        void WriteIdentity(string start, string pem)
         {
-            throw new IOException(
-                $"it belongs to the machines {string.Join(' ', stores)}. Name those, or use another --folder for a new site."
-            );
-        }
-
-        folder.Write("secrets/stores", string.Join(' ', stores));
-        folder.Write("secrets/web-servers", string.Join(' ', web));
-        return new(stores, web);
-
-        string[]? Read(string file) => folder.Read(file)?.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-    }
-
-    private static IEnumerable<(string Name, string Text)> ReadTemplates(string kind)
-    {
-        var (assembly, prefix) = (typeof(SiteFiles).Assembly, $"setup/{kind}");
-        foreach (
-            var resource in assembly.GetManifestResourceNames().Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
-        )
-        {
-            using StreamReader reader = new(assembly.GetManifestResourceStream(resource)!);
-            yield return (resource[(prefix.Length + 1)..], reader.ReadToEnd());
+            var (certificate, key) = SiteCertificates.Split(pem);
+            folder.Write($"{start}cert.pem", certificate);
+            folder.Write($"{start}key.pem", key);
         }
     }
 
-    [GeneratedRegex(@"\{\{([a-z0-9:-]+)\}\}")]
-    private static partial Regex Placeholder();
+    private static Dictionary<string, string> ValuesOf(SiteHosts hosts, SiteSecrets secrets)
+    {
+        string[] generated = ["postgres-password", "listing-key", "superuser-password", "replication-password"];
+        var values = generated.ToDictionary(name => name, secrets.PasswordOf);
+        values["redis-password"] = secrets.PasswordsOfClients;
+        if (secrets.MovePassword is { } movePassword)
+        {
+            values["move-password"] = movePassword;
+        }
+
+        values["stores"] = string.Join(' ', hosts.Stores);
+        values["web"] = string.Join(' ', hosts.WebServers);
+        values["etcd-members"] = string.Join(',', hosts.Stores.Select(host => $"{host}=https://{host}:2380"));
+        values["debian"] = values[$"debian-{hosts.Debian}"] = $"{hosts.Debian}";
+        values["dcs"] = SiteTemplates.Fill("store/patroni-dcs.yml", values).TrimEnd().ReplaceLineEndings("\n    ");
+        return values;
+    }
 }

@@ -7,19 +7,28 @@ internal sealed class SiteSecrets(SetupFolder folder, bool isNew, DateTimeOffset
 {
     public string Authority => Keep("authority.pem", () => SiteCertificates.CreateAuthority(now));
 
+    /// <summary>One on each line. During a change, or a move in, the operator adds those that the applications still have.</summary>
+    public string PasswordsOfClients =>
+        Keep("redis-password", CreatePassword) is { Length: > 0 } lines
+            ? lines
+            : throw new IOException("secrets/redis-password is empty.");
+
+    /// <summary>Of the old store during a move in; null for none.</summary>
+    public string? MovePassword => folder.Read("secrets/move-password") is { Length: > 0 } password ? password : null;
+
     /// <summary>Passwords go into YAML and SQL without escapes.</summary>
     public string PasswordOf(string name)
     {
-        var password = Keep(name, () => RandomNumberGenerator.GetHexString(64, lowercase: true));
+        var password = Keep(name, CreatePassword);
         return password.Length >= 32 && password.All(char.IsAsciiLetterOrDigit)
             ? password
             : throw new IOException($"secrets/{name} must have at least 32 letters or digits, and nothing else.");
     }
 
     /// <inheritdoc cref="SiteCertificates.Issue" path="/param"/>
-    public string CertificateOf(string host, bool isMember)
+    public string CertificateOf(string name, string host, bool isMember)
     {
-        var file = isMember ? $"secrets/machines/{host}.pem" : $"secrets/{host}.pem";
+        var file = $"secrets/{name}.pem";
         if (folder.Read(file) is not { } pem || SiteCertificates.NeedsRenewal(pem, now))
         {
             folder.Write(file, pem = SiteCertificates.Issue(Authority, host, isMember, now));
@@ -27,6 +36,8 @@ internal sealed class SiteSecrets(SetupFolder folder, bool isNew, DateTimeOffset
 
         return pem;
     }
+
+    private static string CreatePassword() => RandomNumberGenerator.GetHexString(64, lowercase: true);
 
     private string Keep(string name, Func<string> create)
     {

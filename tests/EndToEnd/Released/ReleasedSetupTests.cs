@@ -41,6 +41,7 @@ public sealed class ReleasedSetupTests : IDisposable
         AssertUnchanged("*-password", "listing-key", "authority.pem", "ca.pem", "stores", "web-servers");
         Assert.Contains("web2:8091", Read("prometheus/prometheus.yml"), StringComparison.Ordinal);
         Assert.Contains(Read("secrets/replication-password"), Read("store3/patroni.yml"), StringComparison.Ordinal);
+        Assert.Contains("\netcd:\n", Read("store3/patroni.yml"), StringComparison.Ordinal); // its data is in the API v2
     }
 
     [Fact]

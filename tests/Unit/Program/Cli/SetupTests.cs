@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Setup;
 using Xunit;
@@ -32,7 +35,16 @@ public sealed class SetupTests : IDisposable
         Assert.Equal(first, Write(months: 47));
         var changed = Write(months: 49).Except(first).Select(file => Path.GetFileName(file.Key));
         Assert.Equal(
-            ["a.pem", "b.example.pem", "c-1.pem", "cert.pem", "holdfast-proxy.pem", "key.pem"],
+            [
+                "a.pem",
+                "b.example.pem",
+                "c-1.pem",
+                "cert.pem",
+                "holdfast-proxy.pem",
+                "instance-cert.pem",
+                "instance-key.pem",
+                "key.pem",
+            ],
             changed.Distinct().Order(StringComparer.Ordinal)
         );
     }
@@ -56,23 +68,105 @@ public sealed class SetupTests : IDisposable
     [InlineData("a b c\n")]
     [InlineData("a b 10.0.0.1")]
     [InlineData("a b secrets")]
+    [InlineData("a b first")]
     public void Unusable_names_are_refused(string hosts) => Assert.NotNull(new SiteHosts(hosts.Split(' '), []).FindMistake());
 
     [Fact]
-    public void A_second_run_keeps_the_web_servers_and_refuses_other_machines()
+    public void A_second_run_adds_web_servers_and_refuses_other_machines()
     {
         Write();
         var now = TimeProvider.System.GetUtcNow();
 
-        SiteFiles.Write(new(["c-1", "a", "b.example"], []), new(_folder.Path), now);
+        SiteFiles.Write(new(["c-1", "a", "b.example"], ["web3"]), new(_folder.Path), now);
 
-        Assert.Contains("web1:8091", File.ReadAllText(_folder.Combine("prometheus/prometheus.yml")), StringComparison.Ordinal);
+        Assert.Contains(
+            "[web1:8091,web3:8091]",
+            File.ReadAllText(_folder.Combine("prometheus/prometheus.yml")),
+            StringComparison.Ordinal
+        );
         Assert.Contains(
             "b.example:9100",
             File.ReadAllText(_folder.Combine("prometheus/prometheus.yml")),
             StringComparison.Ordinal
         );
         Assert.Throws<IOException>(() => SiteFiles.Write(new(["a", "b", "c-1"], []), new(_folder.Path), now));
+    }
+
+    [Theory]
+    [InlineData("redis.allow_flush: false\nsessions.renewal_slack: 1m")]
+    [InlineData("\ufeff---\r\nredis:\r\n  allow_flush: false\r\nsessions:\r\n  renewal_slack: 1m # less\r\n")]
+    public void Own_settings_override_the_shipped_ones_and_outlast_a_renewal(string settings)
+    {
+        _folder.Write("settings.yaml", settings);
+        Write();
+        Write(months: 49);
+
+        var loaded = ConfigurationLoader.Load(_folder.Combine("c-1/holdfast.yaml"), [], needsSecrets: false, false);
+        Assert.Empty(loaded.Errors);
+        Assert.Equal(TimeSpan.FromMinutes(1), loaded.Options.Storage.Postgres.RenewalSlack);
+        Assert.True(loaded.SourceOf("redis.allow_flush").IsExplicit);
+        Assert.Equal(6380, loaded.Options.Redis.ListenPort);
+    }
+
+    [Fact]
+    public void A_wrong_setting_is_named_with_its_line_and_reaches_no_machine()
+    {
+        var before = Write()[_folder.Combine("a/holdfast.yaml")];
+        _folder.Write("settings.yaml", "\n\nredis.allow_flsh: false");
+
+        Assert.StartsWith(
+            "settings.yaml:3: redis.allow_flsh",
+            Assert.Throws<IOException>(() => Write()).Message,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(before, File.ReadAllText(_folder.Combine("a/holdfast.yaml")));
+    }
+
+    [Fact]
+    public void The_script_knows_each_earlier_password_of_its_folder_and_no_later_one()
+    {
+        var (password, written) = (_folder.Combine("a/redis-password"), _folder.Combine("a/written"));
+        var first = Write();
+        File.AppendAllText(_folder.Combine("secrets/redis-password"), "another one\n");
+
+        var second = Write();
+
+        Assert.EndsWith("\nanother one\n", second[password], StringComparison.Ordinal);
+        Assert.Contains(SumOf(first[password]), second[written], StringComparison.Ordinal);
+        Assert.DoesNotContain(SumOf(second[password]), first[written], StringComparison.Ordinal);
+
+        static string SumOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    }
+
+    [Theory]
+    [InlineData(12, "\netcd:\n", "synchronous_mode: true")]
+    [InlineData(13, "\netcd3:\n", "synchronous_mode: quorum")]
+    public void A_site_keeps_the_release_of_Debian_with_which_it_began(int debian, string api, string mode)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        SiteHosts hosts = new(["a", "b.example", "c-1"], []);
+        SiteFiles.Write(hosts with { Debian = debian }, new(_folder.Path), now);
+
+        var patroni = Write()[_folder.Combine("a/patroni.yml")];
+
+        Assert.Contains(api, patroni, StringComparison.Ordinal);
+        Assert.Contains($"\n    {mode}\n", patroni, StringComparison.Ordinal);
+        Assert.Throws<IOException>(() => SiteFiles.Write(hosts with { Debian = 25 - debian }, new(_folder.Path), now));
+    }
+
+    [Fact]
+    public void The_key_of_an_instance_cannot_log_in_to_Patroni_or_etcd()
+    {
+        Write();
+
+        Assert.Equal((true, false), (IsForClients("a/cert.pem"), IsForClients("a/instance-cert.pem")));
+
+        bool IsForClients(string file)
+        {
+            using var certificate = X509CertificateLoader.LoadCertificateFromFile(_folder.Combine(file));
+            return certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages["1.3.6.1.5.5.7.3.2"]
+                is not null;
+        }
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,4 +1,4 @@
-# Written by 'holdfast setup'. It replaces the file of the same name in ops/prometheus, and uses the rules there.
+# Written by 'holdfast setup'. The script 'install' replaces this file.
 global:
   scrape_interval: 5s
   scrape_timeout: 4s
@@ -31,5 +31,5 @@ scrape_configs:
 
 alerting:
   alertmanagers:
-    - file_sd_configs:
-        - files: [targets/alertmanager.yml]
+    - static_configs:
+        - targets: [127.0.0.1:9093]

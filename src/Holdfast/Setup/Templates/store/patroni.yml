@@ -16,8 +16,9 @@ ctl:
   certfile: /etc/patroni/cert.pem
   keyfile: /etc/patroni/key.pem
 
-# Version 2 of etcd's API. With version 3, Patroni 3.0.2 can take the lock back from a new primary after a partition, and lose its writes.
-etcd:
+{{if debian-12}}# Version 2 of etcd's API. With version 3, Patroni 3.0.2 can take the lock back from a new primary after a partition, and lose its writes.
+{{if debian-12}}etcd:
+{{if debian-13}}etcd3:
   # Only this machine's member, because another one may have been cut off, and still name the old primary.
   host: '{{host}}:2379'
   use_proxies: true
@@ -26,37 +27,10 @@ etcd:
   cert: /etc/patroni/cert.pem
   key: /etc/patroni/key.pem
 
-# Only the first start reads this section. 'patronictl edit-config' changes the part dcs later.
+# Only the first start reads this section. Later, the script 'install' applies the part dcs with 'patronictl edit-config'.
 bootstrap:
   dcs:
-    ttl: 30
-    loop_wait: 2
-    retry_timeout: 12
-    # A crashed primary gets so long to recover, before a standby replaces it.
-    primary_start_timeout: 20
-    # Standby reads rely on both: no commit is ever acknowledged without a standby.
-    synchronous_mode: true
-    synchronous_mode_strict: true
-    # Both standbys confirm commits, so Patroni promotes the one with the longer WAL. Otherwise it may have to rewind the other
-    # one first, and no instance can read until then.
-    synchronous_node_count: 2
-    check_timeline: true
-    postgresql:
-      use_pg_rewind: true
-      parameters:
-        # A standby shows a write before it is acknowledged, so a standby read need not wait for WAL that ends inside a record.
-        synchronous_commit: remote_apply
-        wal_keep_size: 1GB
-        # A machine that stays away must not fill the primary's disk.
-        max_slot_wal_keep_size: 8GB
-        # Writes wait so long for a silent standby. Patroni then goes on with the other one.
-        wal_sender_timeout: 5s
-        wal_receiver_timeout: 5s
-        wal_retrieve_retry_interval: 200ms
-        # The connections of a lost machine end after half a minute.
-        tcp_keepalives_idle: 15
-        tcp_keepalives_interval: 5
-        tcp_user_timeout: 30s
+    {{dcs}}
   initdb: [data-checksums, {encoding: UTF8}, {locale: C}]
   post_bootstrap: /etc/patroni/bin/psql -v ON_ERROR_STOP=1 -f /etc/patroni/holdfast.sql -d
 

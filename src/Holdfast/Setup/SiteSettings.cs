@@ -1,0 +1,30 @@
+using System.Text;
+using Holdfast.Configuration;
+
+namespace Holdfast.Setup;
+
+/// <summary>Joins the operator's <c>settings.yaml</c> with the shipped settings. So each machine has one file with all that holds.</summary>
+internal static class SiteSettings
+{
+    public const string FileName = "settings.yaml";
+
+    /// <summary>The operator's lines come first, so an error has the line of their file.</summary>
+    /// <param name="shipped">Has one setting on each line, with its whole path.</param>
+    /// <exception cref="IOException">A setting is wrong.</exception>
+    public static string Join(string own, string shipped)
+    {
+        var overridden = YamlSettingsFile
+            .Read(Open(own), report: (_, _) => { })
+            .Where(entry => !entry.IsEmpty)
+            .Select(entry => entry.Path)
+            .ToHashSet();
+        var kept = shipped.Split('\n').Where(line => !overridden.Contains(line.Split(':')[0]));
+        var joined = $"{own.TrimEnd()}\n{string.Join('\n', kept)}";
+        var errors = ConfigurationLoader
+            .Load(FileName, () => Open(joined), new Dictionary<string, string>(), needsSecrets: false)
+            .Errors;
+        return errors.Count == 0 ? joined : throw new IOException(string.Join('\n', errors));
+    }
+
+    private static MemoryStream Open(string text) => new(Encoding.UTF8.GetBytes(text));
+}
