@@ -23,24 +23,31 @@ internal static class MachineEvents
                                 one.Name == "machine-reboots" ? new(MayBeInDoubt: false, ServesWithinASecond: true) : null,
                         }
                     ),
-                Event.Of(
-                    "machine-replaced",
-                    "the primary is replaced by an empty machine",
-                    () => new ShippedSite(),
-                    ReplaceAsync
-                ) with
+                BeforeLoss("replaced", "the primary is replaced by an empty machine", ReplaceAsync),
+                OfSite("dies-unevenly", "the primary dies while one standby is behind the other", DieUnevenlyAsync),
+                OfSite(
+                    "dies-unconfirmed",
+                    "the primary dies with 50 MB of unconfirmed WAL",
+                    FailoverFaults.DieWithUnconfirmedWalAsync
+                ),
+                BeforeLoss("changes", "a setting, two passwords and all certificates change", OperatorTasks.ChangeAndRenewAsync),
+                BeforeLoss("web-added", "a web server is added, and the alerts start", OperatorTasks.AddWebServerAsync),
+                BeforeLoss("upgrade", "Holdfast is upgraded on all machines", OperatorTasks.UpgradeAsync),
+                BeforeLoss("debian", "Debian's packages are upgraded on all machines", OperatorTasks.UpgradeDebianAsync),
+                BeforeLoss("from-0.6", "a site of 0.6.0 on Debian 12 is upgraded", OperatorTasks.UpgradeAsync) with
                 {
-                    MustKeepUsers = true,
+                    CreateStore = () => new ShippedSite { IsReleased = true },
                 },
-                Event.Of(
-                    "machine-dies-unevenly",
-                    "the primary dies while one standby is behind the other",
-                    () => new ShippedSite(),
-                    DieUnevenlyAsync
-                ) with
+                BeforeLoss("move-in", "a move in from Redis is finished", OperatorTasks.FinishMoveAsync) with
                 {
-                    MustKeepUsers = true,
+                    CreateStore = () => new ShippedSite { Prepare = OperatorTasks.PrepareMoveAsync },
                 },
+                BeforeLoss("misconfigured", "Patroni is overridden, paused and misconfigured", FailoverFaults.MisconfigureAsync),
+                BeforeLoss("patroni-hangs", "Patroni freezes, and its clock is set back", FailoverFaults.HangPatroniAsync),
+                BeforeLoss("no-quorum", "etcd has no quorum", FailoverFaults.StopEtcdAsync),
+                BeforeLoss("full-disk", "the primary's disk is full", FailoverFaults.FillDiskAsync),
+                Outage("no-power", "all three machines lose power", FailoverFaults.CutPowerAsync),
+                Outage("two-lost", "two machines are lost for good", OperatorTasks.LoseTwoAsync),
                 .. Of("sentinel", "Redis with Sentinel: ", () => new SentinelSite())
                     .Select(one => one with { MayLoseWrites = true }),
                 Event.Of(
@@ -52,7 +59,7 @@ internal static class MachineEvents
                 {
                     MayLoseUsersOf = ["rails"],
                 },
-                Event.Of("proxy-upgrade", "the proxy is upgraded under systemd", () => new ShippedSite(), UpgradeProxyAsync) with
+                Event.Of("proxy-upgrade", "the proxy is restarted under systemd", () => new ShippedSite(), RestartProxyAsync) with
                 {
                     MayLoseUsersOf = ["rails", "django", "symfony"],
                 },
@@ -63,6 +70,58 @@ internal static class MachineEvents
             HasLogoutsThroughout = true,
             PauseFactor = 4,
         };
+
+    private static async Task DieAsync(Rack rack, string machine)
+    {
+        await rack.DoAsync("kill", machine);
+        await RunClock.WaitAsync(LossSeconds);
+        await rack.DoAsync("boot", machine);
+    }
+
+    private static Event OfSite(string name, string title, Func<ShippedSite, Task> happen) =>
+        Event.Of(
+            $"machine-{name}",
+            title,
+            () => new ShippedSite(),
+            async site =>
+            {
+                await happen(site);
+                await site.UntilHealthyAsync();
+            }
+        ) with
+        {
+            MustKeepUsers = true,
+        };
+
+    /// <summary>Whatever has happened, a healthy site must replace its primary afterwards.</summary>
+    private static Event BeforeLoss(string name, string title, Func<ShippedSite, Task> happen) =>
+        OfSite(name, $"{title}, and then the primary dies", async site =>
+        {
+            await happen(site);
+            await site.UntilHealthyAsync();
+            await LosePrimaryAsync(site, await site.RankAsync());
+        });
+
+    /// <summary>For a while no machine can answer a read, and Rails waits only a second.</summary>
+    private static Event Outage(string name, string title, Func<ShippedSite, Task> happen) =>
+        BeforeLoss(name, title, happen) with
+        {
+            MustKeepUsers = false,
+            MayLoseUsersOf = ["rails"],
+        };
+
+    /// <summary>It returns only when a write has been committed without it.</summary>
+    public static async Task LosePrimaryAsync(ShippedSite site, string[] ranked)
+    {
+        await site.Rack.DoAsync("kill", ranked[^1]);
+        var diedAt = RunClock.Now;
+        await site.Rack.UntilAsync(
+            Rack.Web,
+            $"REDISCLI_AUTH={site.Redis.UserInfo[1..]} redis-cli SET after-loss 1 | grep -qx OK"
+        );
+        RunClock.Say($"writes waited {(RunClock.Now - diedAt).TotalSeconds:F1} s for the successor of {ranked[^1]}");
+        await site.Rack.DoAsync("boot", ranked[^1]);
+    }
 
     private static Event[] Of(string name, string title, Func<IRackStore> create) =>
         [
@@ -84,13 +143,6 @@ internal static class MachineEvents
         }
     }
 
-    private static async Task DieAsync(Rack rack, string machine)
-    {
-        await rack.DoAsync("kill", machine);
-        await RunClock.WaitAsync(LossSeconds);
-        await rack.DoAsync("boot", machine);
-    }
-
     /// <summary>If only one standby is synchronous, it is that one which misses the last two seconds.</summary>
     private static async Task DieUnevenlyAsync(ShippedSite site)
     {
@@ -100,7 +152,6 @@ internal static class MachineEvents
         await site.Rack.DoAsync("kill", ranked[^1]);
         await site.Rack.DoAsync("heal");
         await DieAsync(site.Rack, ranked[^1]);
-        await site.UntilHealthyAsync();
     }
 
     private static Task CutOffAsync(Rack rack, string machine) => PartAsync(rack, machine, [.. Rack.Stores, Rack.Web]);
@@ -129,19 +180,12 @@ internal static class MachineEvents
     private static async Task ReplaceAsync(ShippedSite site)
     {
         var primary = (await site.RankAsync())[^1];
-        await site.Rack.DoAsync("kill", primary);
-        site.Rack.EraseDisk(primary);
+        await site.Rack.DoAsync("erase", primary);
         await DieAsync(site.Rack, primary);
-        await site.ReplaceAsync(primary);
-        await site.UntilHealthyAsync();
+        await site.InstallProgramsAsync(primary);
+        await site.RunAsync(Manual.FirstDay("Replace a machine")[0].Replace("store2", primary, StringComparison.Ordinal));
     }
 
-    private static async Task UpgradeProxyAsync(ShippedSite site)
-    {
-        await site.Rack.RunAsync(
-            Rack.Web,
-            $"set -- configure earlier\n{await File.ReadAllTextAsync(RepositoryRoot.Combine("ops/debian/postinst"))}"
-        );
-        await site.Rack.UntilAsync(Rack.Web, "holdfast status --proxy --json | grep -q serving");
-    }
+    private static Task RestartProxyAsync(ShippedSite site) =>
+        site.Rack.RunAsync(Rack.Web, "systemctl restart holdfast-proxy && holdfast status --proxy --wait 5m");
 }

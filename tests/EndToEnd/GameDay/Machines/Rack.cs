@@ -17,14 +17,17 @@ internal sealed class Rack : IAsyncDisposable
 
     public string WebAddress { get; private set; } = "";
 
-    public async Task StartAsync(string program)
+    /// <param name="debian">Its release: 12 or 13.</param>
+    /// <param name="ofStores">The packages of the three machines.</param>
+    public async Task StartAsync(int debian, string[] ofStores, string[] ofWeb)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for control groups and namespaces");
-        ForeignProgram.SkipUnlessInstalled("/usr/bin/systemd-nspawn", "/usr/bin/patroni", "/usr/bin/etcdctl");
+        ForeignProgram.SkipUnlessInstalled("/usr/bin/systemd-nspawn", "/usr/bin/mmdebstrap", "/usr/bin/ssh-keygen");
+        string[] trees = [await BuildTreeAsync(debian, ofStores), await BuildTreeAsync(debian, ofWeb)];
 
         // In a session of its own, the script outlives a killed test, and still removes the machines.
         _holder = Process.Start(
-            new ProcessStartInfo("setsid", [s_script, _folder.Path, "hold", program])
+            new ProcessStartInfo("setsid", [s_script, _folder.Path, "hold", .. trees])
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
@@ -39,12 +42,20 @@ internal sealed class Rack : IAsyncDisposable
         }
     }
 
+    /// <summary>Puts a package into the folder in which all commands run, in place of an earlier one.</summary>
+    public void Share(string package)
+    {
+        Array.ForEach(Directory.GetFiles(_folder.Combine("shared"), "*.deb"), File.Delete);
+        File.Copy(package, _folder.Combine($"shared/{Path.GetFileName(package)}"));
+    }
+
     /// <summary>Runs a command of the script.</summary>
     public async Task<string> DoAsync(params string[] arguments)
     {
-        var (succeeded, printed) = await ForeignProgram.RunAsync("/", s_script, [_folder.Path, .. arguments]);
-        Assert.True(succeeded, $"{string.Join(' ', arguments)}: {printed}");
-        return printed.Trim();
+        using var limit = Eventually.CancelAtBuildLimit(); // a change of all machines takes minutes
+        var result = await ForeignProgram.RunAsync("/", s_script, [_folder.Path, .. arguments], limit.Token);
+        Assert.True(result is { Succeeded: true }, $"{string.Join(' ', arguments)}: {result?.Printed}");
+        return result!.Value.Printed.Trim();
     }
 
     /// <summary>Runs a shell's command line on a machine.</summary>
@@ -56,20 +67,16 @@ internal sealed class Rack : IAsyncDisposable
     /// <summary>The shutdown may end the command line before that has an exit code.</summary>
     public async Task RebootAsync(string machine, string command)
     {
-        await RunAsync(machine, $"systemd-run --setenv=DOTNET_ROOT sh -c '{command}'");
+        await RunAsync(machine, $"systemd-run sh -c '{command}'");
         await DoAsync("await", machine);
         await DoAsync("kill", machine);
         await RealNodes.RunClock.WaitAsync(Event.AbsenceSeconds);
         await DoAsync("boot", machine);
     }
 
-    public void EraseDisk(string machine) => Directory.Delete(_folder.Combine(machine), recursive: true);
-
     public async ValueTask DisposeAsync()
     {
         using var holder = _holder;
-        holder?.StandardInput.Close();
-        await (holder?.EndAsync() ?? Task.CompletedTask);
         foreach (var machine in holder is null ? [] : Stores.Append(Web))
         {
             var log = await ForeignProgram.RunAsync(
@@ -85,6 +92,21 @@ internal sealed class Rack : IAsyncDisposable
             TestContext.Current.TestOutputHelper?.WriteLine(log.Printed); // shown if the test fails
         }
 
+        holder?.StandardInput.Close();
+        await (holder?.EndAsync() ?? Task.CompletedTask);
         _folder.Dispose();
+    }
+
+    private static async Task<string> BuildTreeAsync(int debian, string[] packages)
+    {
+        using var limit = Eventually.CancelAtBuildLimit();
+        var result = await ForeignProgram.RunAsync(
+            "/",
+            Path.Combine(Path.GetDirectoryName(s_script)!, "debian"),
+            [$"{debian}", .. packages],
+            limit.Token
+        );
+        Assert.True(result is { Succeeded: true }, result?.Printed);
+        return result!.Value.Printed.Split('\n').Single(line => line.StartsWith('/')).Trim();
     }
 }

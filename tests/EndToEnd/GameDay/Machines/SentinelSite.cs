@@ -27,7 +27,13 @@ internal sealed class SentinelSite : IRackStore
 
     public async Task StartAsync()
     {
-        await Rack.StartAsync(Path.Combine(AppContext.BaseDirectory, "holdfast"));
+        string[] packages = ["redis-server", "haproxy"];
+        await Rack.StartAsync(debian: 12, packages, packages);
+        foreach (var machine in Rack.Stores.Append(Rack.Web))
+        {
+            await Rack.RunAsync(machine, "systemctl disable --now redis-server haproxy");
+        }
+
         var first = await Rack.RunAsync(Rack.Web, "getent hosts store1 | cut -d' ' -f1");
         foreach (var store in Rack.Stores)
         {

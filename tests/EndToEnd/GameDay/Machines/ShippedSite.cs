@@ -1,16 +1,25 @@
 using System.Text.Json;
-using Holdfast.Acceptance.GameDay.Stores;
 using Holdfast.Admin;
 using Xunit;
 
 namespace Holdfast.Acceptance.GameDay.Machines;
 
-/// <summary>The set-up of docs/operate/production.md, by the commands of that page, with the native program.</summary>
+/// <summary>The set-up of docs/operate/production.md, by the commands of that page.</summary>
 internal sealed class ShippedSite : IRackStore
 {
-    private static readonly string s_page = File.ReadAllText(RepositoryRoot.Combine("docs/operate/production.md"));
+    /// <summary>The machine with the folder <c>holdfast-setup</c>.</summary>
+    public const string Home = "store1";
+
+    private static readonly string[] s_install = Manual.FirstDay("Install");
+    private static readonly string[] s_reboot = Manual.FirstDay("Reboot a machine");
 
     public Rack Rack { get; } = new();
+
+    /// <summary>True for Debian 12, with the package and the steps of 0.6.0.</summary>
+    public bool IsReleased { get; init; }
+
+    /// <summary>What the operator does before the files are installed.</summary>
+    public Func<ShippedSite, Task>? Prepare { get; init; }
 
     public Uri Redis { get; private set; } = null!;
 
@@ -18,35 +27,35 @@ internal sealed class ShippedSite : IRackStore
 
     public async Task StartAsync()
     {
-        await Rack.StartAsync(await PackagedInstance.FindProgramAsync());
-        await Rack.RunAsync("store1", OfPage("holdfast setup store1 store2 store3 --web web1,web2"));
-        foreach (var store in Rack.Stores)
-        {
-            await Rack.RunAsync(store, $"cd holdfast-setup; host={store}; {OfPage("sudo sh $host/install")}");
-        }
+        var package = await (IsReleased ? DebianPackage.ReleasedAsync() : DebianPackage.CurrentAsync());
+        await Rack.StartAsync(
+            IsReleased ? 12 : 13,
+            ofStores: [.. Manual.PackagesOf(s_install[0]), "libfaketime"],
+            ofWeb: [.. Manual.PackagesOf(Manual.FirstDay("Start the alerts")[0]), "curl", "redis-server", "needrestart"]
+        );
+        Rack.Share(package);
+        await Rack.RunAsync(Rack.Web, "systemctl disable --now redis-server");
+        await Task.WhenAll(Rack.Stores.Select(InstallProgramsAsync));
+        await Rack.RunAsync(Rack.Web, s_install[3]);
 
         // The applications run outside of the web server's network namespace.
         await Rack.RunAsync(Rack.Web, "echo HOLDFAST__REDIS__LISTEN_ADDRESS=0.0.0.0 >>/etc/holdfast/proxy-environment");
-        await Rack.RunAsync(Rack.Web, $"cd holdfast-setup; {OfPage("sudo sh web/install")}");
-        var password = await Rack.RunAsync(Rack.Web, $"cat {OfPage("holdfast-setup/secrets/redis-password")}");
-        Redis = new($"redis://:{password}@{Rack.WebAddress}:6379");
+        await RunAsync(s_install[1]);
+        await (Prepare?.Invoke(this) ?? Task.CompletedTask);
+        await (IsReleased ? InstallReleasedFilesAsync() : RunAsync($"{s_install[2]}\n{s_install[4]}"));
+        Redis = new($"redis://:{await RunAsync("cat holdfast-setup/secrets/redis-password")}@{Rack.WebAddress}:6379");
         await UntilHealthyAsync();
-        foreach (var target in (string[])["store1:8080", "store1:8008", "holdfast-proxy:8091"])
-        {
-            await Rack.RunAsync(
-                Rack.Web,
-                $"curl -fsS --cacert holdfast-setup/prometheus/ca.pem --connect-to holdfast-proxy::web: https://{target}/metrics | grep -c -e ^holdfast_ -e ^patroni_dcs_last_seen"
-            );
-        }
     }
+
+    /// <summary>Runs commands where the operator works.</summary>
+    public Task<string> RunAsync(string commands) => Rack.RunAsync(Home, commands);
+
+    public Task InstallProgramsAsync(string machine) => Rack.RunAsync(machine, s_install[0]);
 
     public async Task<string[]> RankAsync()
     {
-        var members = await Rack.RunAsync(
-            "store1",
-            $"{OfPage("sudo patronictl -c /etc/patroni/config.yml list")} -f json 2>/dev/null"
-        );
-        string[] roles = ["Replica", "Sync Standby", "Leader"];
+        var members = await RunAsync($"{s_reboot[1]} -f json 2>/dev/null");
+        string[] roles = ["Replica", "Quorum Standby", "Sync Standby", "Leader"];
         return
         [
             .. from member in JsonElement.Parse(members).EnumerateArray()
@@ -55,37 +64,37 @@ internal sealed class ShippedSite : IRackStore
         ];
     }
 
-    public Task RebootAsync(string machine) => Rack.RebootAsync(machine, OfPage("sudo holdfast-check && sudo systemctl reboot"));
-
-    public Task ReplaceAsync(string machine) =>
-        Rack.RunAsync(
-            machine,
-            $"cd holdfast-setup; {OfPage("sudo sh store2/install --replace").Replace("store2", machine, StringComparison.Ordinal)}"
-        );
+    public Task RebootAsync(string machine) => Rack.RebootAsync(machine, s_reboot[0]);
 
     public async Task UntilHealthyAsync()
     {
-        foreach (var store in Rack.Stores)
-        {
-            await Rack.RunAsync(store, OfPage("sudo holdfast-check"));
-        }
-
+        await Task.WhenAll(Rack.Stores.Select(store => Rack.RunAsync(store, "sudo holdfast-check")));
         await Rack.RunAsync(Rack.Web, "holdfast status --proxy --wait 5m");
     }
 
+    /// <summary>Waits until a machine's status names a cause. The check before a stop must then fail with it.</summary>
+    public async Task UntilNamedAsync(string machine, string cause)
+    {
+        await Rack.UntilAsync(machine, $"holdfast status --json | grep -qF '{cause}'");
+        var printed = await Rack.RunAsync(machine, "! sudo holdfast-check 1s 2>&1");
+        Assert.Contains(cause, printed.ReplaceLineEndings(" "), StringComparison.Ordinal);
+    }
+
     public async Task<StatusView[]> ReadStatusesAsync() =>
-        Array.ConvertAll(
-            await Task.WhenAll(
-                Rack.Stores.Select(store => Rack.RunAsync(store, $"curl -s 127.0.0.1:8089{StatusEndpoints.StatusPath}"))
-            ),
-            text => JsonSerializer.Deserialize(text, AdminJson.Default.StatusView)!
+        Array.ConvertAll(await Task.WhenAll(Rack.Stores.Select(store => Rack.RunAsync(store, "holdfast status --json"))), text =>
+            JsonSerializer.Deserialize(text, AdminJson.Default.StatusView)!
         );
 
     public ValueTask DisposeAsync() => Rack.DisposeAsync();
 
-    private static string OfPage(string command)
+    /// <summary>That version cannot start without a home, which Debian's recommended <c>libnss-systemd</c> would give it.</summary>
+    private async Task InstallReleasedFilesAsync()
     {
-        Assert.Contains(command, s_page, StringComparison.Ordinal);
-        return command.Replace("sudo ", "", StringComparison.Ordinal);
+        foreach (var store in Rack.Stores)
+        {
+            await Rack.RunAsync(store, $"echo HOME=/ >/etc/holdfast/environment; sh holdfast-setup/{store}/install");
+        }
+
+        await Rack.RunAsync(Rack.Web, "echo HOME=/ >>/etc/holdfast/proxy-environment; sh holdfast-setup/web/install");
     }
 }

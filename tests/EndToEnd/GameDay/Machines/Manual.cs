@@ -1,0 +1,32 @@
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Holdfast.Acceptance.GameDay.Machines;
+
+/// <summary>The commands of the manual's pages. The game day runs them as they stand there, so the two cannot drift apart.</summary>
+internal static partial class Manual
+{
+    public static string[] FirstDay(string heading) => Read("operate/production.md", heading);
+
+    public static string[] Years(string heading) => Read("operate/three-machines.md", heading);
+
+    public static string[] Runbook(string heading) => Read("fix/README.md", heading);
+
+    /// <summary>The packages of Debian that a command installs.</summary>
+    public static string[] PackagesOf(string command) =>
+        [.. command.Split('\n')[0].Split(' ').Skip(3).Where(word => !word.Contains('/'))];
+
+    /// <summary>The blocks of shell commands below a heading, up to the next one.</summary>
+    private static string[] Read(string page, string heading)
+    {
+        var sections = Heading().Split(File.ReadAllText(RepositoryRoot.Combine("docs", page)).ReplaceLineEndings("\n"));
+        var section = Assert.Single(sections, text => text.StartsWith($"{heading}\n", StringComparison.Ordinal));
+        return [.. Block().Matches(section).Select(block => block.Groups[1].Value.Trim())];
+    }
+
+    [GeneratedRegex("^##+ ", RegexOptions.Multiline)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex("```sh\n(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex Block();
+}
