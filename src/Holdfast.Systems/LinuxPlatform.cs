@@ -32,6 +32,9 @@ internal sealed partial class LinuxPlatform : UnixPlatform
 
     public override StringComparison PathComparison => StringComparison.Ordinal;
 
+    public override bool IsProgramReplaced =>
+        new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) is true;
+
     /// <summary>glibc raises this threshold by itself, and then keeps the large blocks that RocksDB has freed.</summary>
     public override void PrepareProcess()
     {

@@ -130,6 +130,9 @@ internal abstract class Platform
     /// <summary>The file that leads to a process's own terminal. Null if the system has none.</summary>
     public virtual string? TerminalDevice => null;
 
+    /// <summary>Whether the file of the running program was deleted or replaced. False if the system does not tell.</summary>
+    public virtual bool IsProgramReplaced => false;
+
     /// <summary>The absolute path that the system reaches, which follows each link before a <c>..</c>. Null if nothing is there.</summary>
     public string? FollowLinks(string path) => Resolve(path);
 

@@ -1,14 +1,13 @@
 using Holdfast.Admin;
+using Holdfast.Systems;
 
 namespace Holdfast.Proxying;
 
 /// <summary>An upgrade leaves a running proxy alone, because a restart closes its clients' connections. The status says so.</summary>
 internal static class ReplacedProgram
 {
-    /// <summary>Linux marks the link to a program whose file was deleted or replaced.</summary>
     public static IEnumerable<Finding> Find() =>
-        OperatingSystem.IsLinux()
-        && new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) is true
+        Platform.Current.IsProgramReplaced
             ?
             [
                 new(
