@@ -63,15 +63,17 @@ public sealed class ProxyUnitTests : IDisposable
     }
 
     [Fact]
-    public async Task In_the_upgrade_of_the_manual_the_new_proxy_runs_before_the_instance_stops()
+    public async Task The_upgrade_of_the_manual_restarts_the_instance_and_leaves_the_proxy_alone()
     {
         string manual = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs", "operate", "upgrading.md"));
         await using RealSystemd systemd = await ServeAsync();
-        long firstStart = await TimeOfAsync("ActiveEnter", Unit);
+        long proxyStart = await TimeOfAsync("ActiveEnter", Unit);
+        long instanceStart = await TimeOfAsync("ActiveEnter", "holdfast");
 
         await systemd.RunCommandsOfAsync(manual.Split("### Without apt")[1].Split("\n#")[0]);
 
-        Assert.InRange(await TimeOfAsync("ActiveEnter", Unit), firstStart + 1, await TimeOfAsync("ActiveExit", "holdfast"));
+        Assert.Equal(proxyStart, await TimeOfAsync("ActiveEnter", Unit));
+        Assert.True(await TimeOfAsync("ActiveEnter", "holdfast") > instanceStart);
 
         async Task<long> TimeOfAsync(string change, string unit) =>
             long.Parse(
