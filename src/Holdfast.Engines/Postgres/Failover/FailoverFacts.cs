@@ -29,6 +29,12 @@ internal sealed record PatroniAnswer(string Host)
     /// <summary>True for a running standby that has all commits by Patroni's records, and is not tagged <c>nofailover</c>.</summary>
     public bool MayBePromoted { get; init; }
 
+    /// <summary>Only in Patroni's quorum mode can this be true.</summary>
+    public bool IsInQuorum { get; init; }
+
+    /// <summary>True for a running standby that no tag keeps out of the quorum.</summary>
+    public bool BelongsInQuorum { get; init; }
+
     /// <summary>When its loop has last read etcd, by its own clock. Only a change of this number means something.</summary>
     public long LastRound { get; init; }
 
@@ -39,12 +45,16 @@ internal sealed record PatroniAnswer(string Host)
     {
         var role = answer.GetProperty("role").GetString();
         var isRunning = answer.GetProperty("state").GetString() == "running";
-        var isExcluded = answer.TryGetProperty("tags", out var tags) && IsSet(tags, "nofailover");
+        var hasTags = answer.TryGetProperty("tags", out var tags);
+        var isExcluded = hasTags && IsSet(tags, "nofailover");
+        var isKeptOut = isExcluded || (hasTags && (IsSet(tags, "nosync") || tags.TryGetProperty("replicatefrom", out _)));
         return new(host)
         {
             IsPaused = IsSet(answer, "pause"),
             IsLeader = isRunning && role is ("primary" or "master") && !IsSet(answer, "cluster_unlocked"),
             MayBePromoted = isRunning && !isExcluded && (IsSet(answer, "sync_standby") || IsSet(answer, "quorum_standby")),
+            IsInQuorum = IsSet(answer, "quorum_standby"),
+            BelongsInQuorum = isRunning && role == "replica" && !isKeptOut,
             LastRound = answer.GetProperty("dcs_last_seen").GetInt64(),
         };
 

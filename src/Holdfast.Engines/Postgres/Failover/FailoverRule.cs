@@ -26,7 +26,8 @@ internal static class FailoverRule
         ?? JudgeEtcd(facts.Etcd)
         ?? JudgeLoops(facts.Members)
         ?? JudgeSettings(facts)
-        ?? JudgeRoles(facts.Members);
+        ?? JudgeRoles(facts.Members)
+        ?? JudgeQuorum(facts.Members);
 
     private static FailoverObstacle? JudgeDisk(long? freeBytes) =>
         freeBytes < LeastFreeBytes
@@ -103,4 +104,15 @@ internal static class FailoverRule
         : !members.Any(one => one.MayBePromoted)
             ? new("standby", "Patroni has no synchronous standby that it would promote", $"If that lasts, see '{Control} list'")
         : null;
+
+    /// <summary>A new primary begins with the quorum of the old one, and takes some seconds to admit another standby.</summary>
+    private static FailoverObstacle? JudgeQuorum(IReadOnlyList<PatroniAnswer> members) =>
+        members.Count(one => one.IsInQuorum) == 1
+        && members.FirstOrDefault(one => one is { BelongsInQuorum: true, IsInQuorum: false }) is { } outsider
+            ? new(
+                "standby",
+                $"{outsider.Host} is not in Patroni's quorum, so it could not confirm the commits of a new primary",
+                $"If that lasts, see '{Control} list', and 'journalctl -u patroni' there"
+            )
+            : null;
 }

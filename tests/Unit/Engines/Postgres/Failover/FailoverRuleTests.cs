@@ -10,6 +10,7 @@ public sealed class FailoverRuleTests
     private const string Primary = """ "role": "primary", "state": "running" """;
     private const string Quorum = """ "role": "replica", "state": "running", "quorum_standby": true """;
     private const string Asynchronous = """ "role": "replica", "state": "running" """;
+    private const string Excluded = Asynchronous + """, "tags": {"nofailover": true}""";
 
     private static readonly FailoverFacts s_sound = FactsOf(Primary, Quorum, Quorum);
 
@@ -23,7 +24,16 @@ public sealed class FailoverRuleTests
     [InlineData(Primary, Quorum + """, "tags": {"nofailover": true}""", "standby")]
     [InlineData(Primary, """ "role": "replica", "state": "starting", "sync_standby": true """, "standby")]
     public void A_failover_needs_a_leader_and_a_standby_that_Patroni_would_promote(string first, string second, string? cause) =>
-        Assert.Equal(cause, FailoverRule.Judge(FactsOf(first, second, Asynchronous))?.Cause);
+        Assert.Equal(cause, FailoverRule.Judge(FactsOf(first, second, Excluded))?.Cause);
+
+    [Theory]
+    [InlineData(Quorum, Quorum, null)]
+    [InlineData(Quorum, Asynchronous, "standby")]
+    [InlineData(Quorum, Asynchronous + """, "tags": {"nosync": true}""", null)]
+    [InlineData(Quorum, Asynchronous + """, "tags": {"replicatefrom": "db2"}""", null)]
+    [InlineData(Asynchronous + """, "sync_standby": true""", Asynchronous, null)]
+    public void In_quorum_mode_a_second_standby_must_have_joined(string second, string third, string? cause) =>
+        Assert.Equal(cause, FailoverRule.Judge(FactsOf(Primary, second, third))?.Cause);
 
     [Theory]
     [InlineData(1, 1, 1, null)]
