@@ -153,17 +153,17 @@ internal static class AdminClient
             places += $". It looked for the server of {data.Folder}";
         }
 
+        var hint =
+            HasOnlyProxy && !admin.IsProxy
+                ? " This machine has a proxy, which cannot answer this: run it on the machine of an instance."
+                : "";
         if (admin.Passed.Concat(admin.Sockets).FirstOrDefault(IsDenied) is not { } denied)
         {
             return new(
                 admin.IsProxy
                     ? $"no proxy answers at {places}. Is it running? Give its --config, or the URL of its admin port with --admin."
                     : $"no Holdfast answers at {places}. Is it running? Give the --port, --data or --config that it was started with."
-                        + (
-                            HasOnlyProxy
-                                ? " This machine has a proxy, which cannot answer this: run it on the machine of an instance."
-                                : ""
-                        )
+                        + hint
             )
             {
                 MayPass = true,
@@ -171,7 +171,7 @@ internal static class AdminClient
         }
 
         // The admin port needs no permission, so it may still answer later.
-        return new($"no permission to use {denied}: {PermissionRemedy} No Holdfast answers at {places}.")
+        return new($"no permission to use {denied}: {PermissionRemedy} No Holdfast answers at {places}.{hint}")
         {
             MayPass = admin.Port is not null,
         };

@@ -13,6 +13,8 @@ internal static class ConfigCommand
 {
     private const string UsualFile = "holdfast.yaml";
 
+    private const string FileOfPackage = "/etc/holdfast/holdfast.yaml";
+
     private static readonly Option<string?> s_file = new("--config", "-c")
     {
         Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
@@ -196,6 +198,11 @@ internal static class ConfigCommand
         check.SetAction(parsed =>
         {
             WarnOfUnreadFile(terminal, parsed);
+            if (parsed.Tokens[^1].Value == check.Name && File.Exists(FileOfPackage))
+            {
+                terminal.Messages.Warn([$"{FileOfPackage} is not read: to check the settings of the service, name that file"]);
+            }
+
             if (LoadAsUnit(terminal, parsed) is not { } configuration)
             {
                 return ExitCode.BadConfiguration;
