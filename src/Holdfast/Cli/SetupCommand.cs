@@ -65,7 +65,7 @@ internal static class SetupCommand
                 The files are in {folder}, with {secrets}. Keep that folder safe.
                   apply: this script installs them on {string.Join(", ", hosts.Stores)}, or on the web servers that you name
                   settings.yaml: your own settings
-                  prometheus: copy this to the machine for the alerts, and run its script 'install' as root
+                  prometheus: the alerts, for 'apply --prometheus HOST'
                   secrets/redis-password: the password for your applications
                 """,
                 Style.Plain

@@ -26,12 +26,15 @@ internal static class SiteFiles
         foreach (var host in hosts.Stores)
         {
             values["host"] = host;
-            values["etcd-peers"] = string.Join(',', hosts.Stores.Except([host]).Select(peer => $"https://{peer}:2379"));
+            var peers = hosts.Stores.Except([host]).ToList();
+            values["peers"] = string.Join(' ', peers);
+            values["etcd-peers"] = string.Join(',', peers.Select(peer => $"https://{peer}:2379"));
             Fill("store", host);
             folder.Write($"{host}/holdfast.yaml", settings);
             WriteIdentity($"{host}/", secrets.CertificateOf($"machines/{host}", host, isMember: true));
             WriteIdentity($"{host}/instance-", secrets.CertificateOf($"instances/{host}", host, isMember: false));
             Array.ForEach(s_filesOfInstance, name => folder.Write($"{host}/{name}", values.GetValueOrDefault(name, "")));
+            folder.Write($"{host}/move-ca.pem", secrets.MoveAuthority ?? "");
         }
 
         WriteIdentity("web/", secrets.CertificateOf(ProxyName, ProxyName, isMember: false));
@@ -78,10 +81,15 @@ internal static class SiteFiles
     {
         string[] generated = ["postgres-password", "listing-key", "superuser-password", "replication-password"];
         var values = generated.ToDictionary(name => name, secrets.PasswordOf);
-        values["redis-password"] = secrets.PasswordsOfClients;
+        values["redis-password"] = secrets.TidyPasswordsOfClients();
         if (secrets.MovePassword is { } movePassword)
         {
             values["move-password"] = movePassword;
+        }
+
+        if (secrets.MoveAuthority is { } moveAuthority)
+        {
+            values["move-ca"] = moveAuthority;
         }
 
         values["stores"] = string.Join(' ', hosts.Stores);

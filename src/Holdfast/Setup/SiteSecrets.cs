@@ -7,14 +7,27 @@ internal sealed class SiteSecrets(SetupFolder folder, bool isNew, DateTimeOffset
 {
     public string Authority => Keep("authority.pem", () => SiteCertificates.CreateAuthority(now));
 
-    /// <summary>One on each line. During a change, or a move in, the operator adds those that the applications still have.</summary>
-    public string PasswordsOfClients =>
-        Keep("redis-password", CreatePassword) is { Length: > 0 } lines
-            ? lines
-            : throw new IOException("secrets/redis-password is empty.");
-
     /// <summary>Of the old store during a move in; null for none.</summary>
     public string? MovePassword => folder.Read("secrets/move-password") is { Length: > 0 } password ? password : null;
+
+    /// <summary>Has signed the certificate of that store; null for none.</summary>
+    public string? MoveAuthority => folder.Read("secrets/move-ca.pem") is { Length: > 0 } pem ? pem : null;
+
+    /// <summary>One on each line. During a change, or a move in, the operator adds those that the applications still have.</summary>
+    /// <remarks>The manual appends a line, and later keeps only the last. So this leaves the file with exactly one line break at its end.</remarks>
+    public string TidyPasswordsOfClients()
+    {
+        var lines = Keep("redis-password", CreatePassword);
+        if (lines.Length == 0)
+        {
+            throw new IOException(
+                "secrets/redis-password is empty. An installed machine has it in /etc/holdfast/redis-password."
+            );
+        }
+
+        folder.Write("secrets/redis-password", lines);
+        return lines;
+    }
 
     /// <summary>Passwords go into YAML and SQL without escapes.</summary>
     public string PasswordOf(string name)

@@ -8,6 +8,15 @@ internal static class SiteSettings
 {
     public const string FileName = "settings.yaml";
 
+    /// <summary>The proxies, Prometheus and the scripts rely on the other shipped settings.</summary>
+    private static readonly string[] s_adjustable =
+    [
+        "service_name",
+        "base_uri",
+        "limits.max_connections_per_client",
+        "sessions.renewal_slack",
+    ];
+
     /// <summary>The operator's lines come first, so an error has the line of their file.</summary>
     /// <param name="shipped">Has one setting on each line, with its whole path.</param>
     /// <exception cref="IOException">A setting is wrong.</exception>
@@ -18,13 +27,25 @@ internal static class SiteSettings
             .Where(entry => !entry.IsEmpty)
             .Select(entry => entry.Path)
             .ToHashSet();
-        var kept = shipped.Split('\n').Where(line => !overridden.Contains(line.Split(':')[0]));
-        var joined = $"{own.TrimEnd()}\n{string.Join('\n', kept)}";
+        var lines = shipped.Split('\n');
+        if (lines.Select(PathOf).Intersect(overridden).Except(s_adjustable).FirstOrDefault() is { } reserved)
+        {
+            throw new IOException(
+                $"{FileName}: {reserved}: the set-up sets this itself, and its other files rely on that. Remove it."
+            );
+        }
+
+        var kept = lines.Where(line => !overridden.Contains(PathOf(line)));
+        var joined = $"{WithoutEndMarker(own.TrimEnd())}\n{string.Join('\n', kept)}";
         var errors = ConfigurationLoader
             .Load(FileName, () => Open(joined), new Dictionary<string, string>(), needsSecrets: false)
             .Errors;
         return errors.Count == 0 ? joined : throw new IOException(string.Join('\n', errors));
     }
+
+    private static string PathOf(string line) => line.Split(':')[0];
+
+    private static string WithoutEndMarker(string yaml) => yaml.EndsWith("\n...", StringComparison.Ordinal) ? yaml[..^3] : yaml;
 
     private static MemoryStream Open(string text) => new(Encoding.UTF8.GetBytes(text));
 }

@@ -11,16 +11,7 @@ internal static class WrittenVersions
 {
     private const string Record = "secrets/written";
 
-    private static readonly string[] s_ofStores =
-    [
-        "holdfast.yaml",
-        "patroni.yml",
-        "etcd",
-        "redis-password",
-        "postgres-password",
-        "move-password",
-        "listing-key",
-    ];
+    private static readonly string[] s_ofStores = ["holdfast.yaml", "patroni.yml", "etcd", "redis-password", "move-password"];
 
     /// <summary>Adds the files that the folder has now, and returns all checksums as lines.</summary>
     public static string Note(SetupFolder folder, IEnumerable<string> stores)

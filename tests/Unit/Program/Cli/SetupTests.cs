@@ -94,6 +94,7 @@ public sealed class SetupTests : IDisposable
 
     [Theory]
     [InlineData("redis.allow_flush: false\nsessions.renewal_slack: 1m")]
+    [InlineData("---\nredis.allow_flush: false\nsessions.renewal_slack: 1m\n...\n")]
     [InlineData("\ufeff---\r\nredis:\r\n  allow_flush: false\r\nsessions:\r\n  renewal_slack: 1m # less\r\n")]
     public void Own_settings_override_the_shipped_ones_and_outlast_a_renewal(string settings)
     {
@@ -120,6 +121,51 @@ public sealed class SetupTests : IDisposable
             StringComparison.Ordinal
         );
         Assert.Equal(before, File.ReadAllText(_folder.Combine("a/holdfast.yaml")));
+    }
+
+    [Theory]
+    [InlineData("redis.listen_port: 6390", "redis.listen_port")]
+    [InlineData("redis:\n  listen_address: 127.0.0.1", "redis.listen_address")]
+    [InlineData("postgres.standby_reads: false", "postgres.standby_reads")]
+    public void A_setting_on_which_the_other_files_rely_is_refused(string settings, string path)
+    {
+        _folder.Write("settings.yaml", settings);
+
+        Assert.StartsWith(
+            $"settings.yaml: {path}: ",
+            Assert.Throws<IOException>(() => Write()).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Theory]
+    [InlineData("old")]
+    [InlineData("\ufeffold\r\n\r\n")]
+    public void A_password_can_be_appended_to_a_file_from_any_editor(string saved)
+    {
+        Write();
+        _folder.Write("secrets/redis-password", saved);
+        Write();
+
+        File.AppendAllText(_folder.Combine("secrets/redis-password"), "new\n");
+
+        Assert.Equal("old\nnew\n", Write()[_folder.Combine("a/redis-password")]);
+    }
+
+    [Fact]
+    public void The_authority_of_an_old_store_reaches_the_machines_until_it_is_removed()
+    {
+        var (settings, copy) = (_folder.Combine("a/holdfast.yaml"), _folder.Combine("a/move-ca.pem"));
+        var authority = Write()[_folder.Combine("web/ca.pem")];
+        _folder.Write("secrets/move-ca.pem", authority);
+        _folder.Write("settings.yaml", "move.from: rediss://old:6380");
+
+        var during = Write();
+        File.Delete(_folder.Combine("secrets/move-ca.pem"));
+
+        Assert.Equal(authority, during[copy]);
+        Assert.Contains("\nmove.tls.ca: /etc/holdfast/move-ca.pem\n", during[settings], StringComparison.Ordinal);
+        Assert.DoesNotContain("move.tls.ca", Write()[settings], StringComparison.Ordinal);
     }
 
     [Fact]

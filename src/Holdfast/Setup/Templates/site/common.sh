@@ -1,6 +1,8 @@
 # shellcheck shell=sh
 # What the scripts 'install' share.
 
+umask 022 # sudo keeps a stricter one, and the services must enter the new folders
+
 fail() {
   echo "install: $1" >&2
   exit 1

@@ -20,6 +20,7 @@ limits.max_connections_per_client: 16384
 listing.key_file: /run/credentials/holdfast.service/listing-key
 sessions.renewal_slack: 2m
 {{if move-password}}move.password_file: /run/credentials/holdfast.service/move-password
+{{if move-ca}}move.tls.ca: /etc/holdfast/move-ca.pem
 
 postgres.url: postgres://holdfast@{{stores:5440}}/sessions?sslmode=verify-full&sslrootcert=/etc/holdfast/ca.pem
 postgres.password_file: /run/credentials/holdfast.service/postgres-password

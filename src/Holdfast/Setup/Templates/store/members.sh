@@ -8,12 +8,19 @@ ask_etcd() { # ENDPOINTS ARGUMENT...
 # etcd admits a machine without data only as a new member.
 replace_member() {
   [ ! -e /var/lib/etcd/holdfast/member/wal ] || fail "this machine is a member already. Leave out --replace."
+  ask_etcd '{{etcd-peers}}' get any-key >/dev/null ||
+    fail "etcd has no quorum on the other machines. If only one of them is left, first run --alone there."
   members=$(ask_etcd '{{etcd-peers}}' member list)
   for member in $(echo "$members" | grep -F -- '//{{host}}:2380' | cut -d, -f1); do
     ask_etcd '{{etcd-peers}}' member remove "$member"
   done
   mkdir -p /etc/etcd
   await add_member || fail "etcd has not admitted this machine. Check that it runs on the others, and repeat this."
+}
+
+await_joining() {
+  await ask_etcd 'https://{{host}}:2379' endpoint health ||
+    fail "etcd has not joined. 'journalctl -u etcd' has the reason. If only one other machine runs, it has no quorum until then."
 }
 
 add_member() {
@@ -40,6 +47,7 @@ go_on_alone() {
   done
 
   trap 'rm -f /etc/etcd/joining' EXIT
+  trap 'exit 1' HUP INT TERM
   echo ETCD_FORCE_NEW_CLUSTER=true >/etc/etcd/joining
   systemctl restart etcd
   await ask_etcd 'https://{{host}}:2379' endpoint health || fail "etcd has not started. 'journalctl -u etcd' has the reason."
