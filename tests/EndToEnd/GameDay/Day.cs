@@ -140,7 +140,7 @@ internal sealed class Day(TimeSpan pause) : IDisposable
     {
         Dictionary<string, Crowd> crowds = _applications.ToDictionary(
             one => one.Framework.Title,
-            one => new Crowd(() => new BrowserUser(new Browser(one.Application.Address)), userPause)
+            one => new Crowd(() => new BrowserUser(new Browser(one.Application.Address), store.Balancer), userPause)
         );
         if (store.Sessions is { } sessions)
         {

@@ -1,4 +1,5 @@
 using Holdfast.Acceptance.RealNodes;
+using Xunit;
 
 namespace Holdfast.Acceptance.GameDay.Machines;
 
@@ -16,18 +17,40 @@ internal static class FailoverFaults
             primary,
             $"""{Psql} "ALTER SYSTEM SET synchronous_standby_names = '$({Psql} 'SHOW synchronous_standby_names' -At)'" -c 'SELECT pg_reload_conf()'"""
         );
-        await site.UntilNamedAsync(ShippedSite.Home, $"ALTER SYSTEM has set synchronous_standby_names on {primary}");
-        await site.Rack.RunAsync(primary, remedies[1]);
+        await site.UntilNamedAsync(site.Home, $"ALTER SYSTEM has set synchronous_standby_names on {primary}");
+        await site.Rack.OperateAsync(primary, remedies[1]);
         await site.UntilHealthyAsync();
 
-        await site.RunAsync("patronictl -c /etc/patroni/config.yml pause");
-        await site.UntilNamedAsync(ShippedSite.Home, "Patroni is paused");
+        await site.RunAsync("sudo patronictl -c /etc/patroni/config.yml pause");
+        await site.UntilNamedAsync(site.Home, "Patroni is paused");
         await site.RunAsync(remedies[0]);
         await site.UntilHealthyAsync();
 
-        await site.RunAsync("patronictl -c /etc/patroni/config.yml edit-config -s maximum_lag_on_failover=null --force");
-        await site.UntilNamedAsync(ShippedSite.Home, "maximum_lag_on_failover");
+        await site.RunAsync("sudo patronictl -c /etc/patroni/config.yml edit-config -s maximum_lag_on_failover=null --force");
+        await site.UntilNamedAsync(site.Home, "maximum_lag_on_failover");
         await site.RunAsync(remedies[2]);
+        await site.UntilHealthyAsync();
+
+        // The standbys keep their open connections, but could not follow a new primary.
+        var password = await site.RunAsync("cat holdfast-setup/secrets/replication-password");
+        await site.Rack.RunAsync(primary, $"""{Psql} "ALTER ROLE replicator PASSWORD 'another'" """);
+        Assert.Contains(
+            "new connections of replicator",
+            await site.RunAsync("! sudo holdfast-check 2>&1"),
+            StringComparison.Ordinal
+        );
+        await site.Rack.RunAsync(primary, $"""{Psql} "ALTER ROLE replicator PASSWORD '{password}'" """);
+
+        // A standby could not ask for the other one's vote. The primary's own instance sees nothing of that.
+        var standby = site.Stores.First(store => store != primary);
+        await site.Rack.DoAsync("block", standby, "8008");
+        await site.UntilNamedAsync(standby, "does not answer");
+        Assert.Contains(
+            $"the instance on {standby} says that a failover would not work",
+            await site.Rack.OperateAsync(primary, "! sudo holdfast-check 2>&1"),
+            StringComparison.Ordinal
+        );
+        await site.Rack.DoAsync("heal");
     }
 
     public static async Task StopEtcdAsync(ShippedSite site)
@@ -37,6 +60,10 @@ internal static class FailoverFaults
         await site.UntilNamedAsync(ranked[2], "etcd has no spare member");
         await site.Rack.RunAsync(ranked[1], "systemctl stop etcd");
         await site.UntilNamedAsync(ranked[2], "etcd on this machine has no quorum");
+        var refusal = await site.RunAsync(
+            "echo 'redis.allow_flush: false' >>holdfast-setup/settings.yaml; ! sh holdfast-setup/apply 2>&1"
+        );
+        Assert.Contains("no file was changed", refusal, StringComparison.Ordinal);
         await RunClock.WaitAsync(25); // beyond the lease
         await Task.WhenAll(ranked[..2].Select(machine => site.Rack.RunAsync(machine, "systemctl start etcd")));
     }

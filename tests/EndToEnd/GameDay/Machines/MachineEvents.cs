@@ -30,13 +30,17 @@ internal static class MachineEvents
                     "the primary dies with 50 MB of unconfirmed WAL",
                     FailoverFaults.DieWithUnconfirmedWalAsync
                 ),
-                BeforeLoss("changes", "a setting, two passwords and all certificates change", OperatorTasks.ChangeAndRenewAsync),
+                BeforeLoss("changes", "a setting, the password and all certificates change", OperatorTasks.ChangeAndRenewAsync),
                 BeforeLoss("web-added", "a web server is added, and the alerts start", OperatorTasks.AddWebServerAsync),
                 BeforeLoss("upgrade", "Holdfast is upgraded on all machines", OperatorTasks.UpgradeAsync),
                 BeforeLoss("debian", "Debian's packages are upgraded on all machines", OperatorTasks.UpgradeDebianAsync),
                 BeforeLoss("from-0.6", "a site of 0.6.0 on Debian 12 is upgraded", OperatorTasks.UpgradeAsync) with
                 {
-                    CreateStore = () => new ShippedSite { IsReleased = true },
+                    CreateStore = () => new ShippedSite { Debian = 12, IsReleased = true },
+                },
+                BeforeLoss("new-debian", "the sessions move from Debian 12 to 13", OperatorTasks.MoveToNewDebianAsync) with
+                {
+                    CreateStore = () => new ShippedSite { Debian = 12 },
                 },
                 BeforeLoss("move-in", "a move in from Redis is finished", OperatorTasks.FinishMoveAsync) with
                 {

@@ -15,6 +15,9 @@ internal sealed class Rack : IAsyncDisposable
 
     public static string[] Stores { get; } = ["store1", "store2", "store3"];
 
+    /// <summary>They exist only after <see cref="AddNewStoresAsync"/>.</summary>
+    public static string[] NewStores { get; } = ["new1", "new2", "new3"];
+
     public string WebAddress { get; private set; } = "";
 
     /// <param name="debian">Its release: 12 or 13.</param>
@@ -45,8 +48,21 @@ internal sealed class Rack : IAsyncDisposable
     /// <summary>Puts a package into the folder in which all commands run, in place of an earlier one.</summary>
     public void Share(string package)
     {
-        Array.ForEach(Directory.GetFiles(_folder.Combine("shared"), "*.deb"), File.Delete);
-        File.Copy(package, _folder.Combine($"shared/{Path.GetFileName(package)}"));
+        foreach (var home in Directory.GetDirectories(_folder.Combine("homes")))
+        {
+            Array.ForEach(Directory.GetFiles(home, "*.deb"), File.Delete);
+            File.Copy(package, Path.Combine(home, Path.GetFileName(package)));
+        }
+    }
+
+    /// <summary>Boots three more machines.</summary>
+    public async Task AddNewStoresAsync(int debian, string[] packages)
+    {
+        Directory.CreateSymbolicLink(_folder.Combine("new.tree"), await BuildTreeAsync(debian, packages));
+        foreach (var machine in NewStores)
+        {
+            await DoAsync("boot", machine);
+        }
     }
 
     /// <summary>Runs a command of the script.</summary>
@@ -58,8 +74,11 @@ internal sealed class Rack : IAsyncDisposable
         return result!.Value.Printed.Trim();
     }
 
-    /// <summary>Runs a shell's command line on a machine.</summary>
+    /// <summary>Runs a shell's command line on a machine, as root.</summary>
     public Task<string> RunAsync(string machine, string command) => DoAsync("run", machine, "sh", "-ec", command);
+
+    /// <summary>Runs it as the reader of the manual does, who is an ordinary user with sudo.</summary>
+    public Task<string> OperateAsync(string machine, string command) => DoAsync("admin", machine, "sh", "-ec", command);
 
     /// <summary>Repeats a command line until it succeeds.</summary>
     public Task UntilAsync(string machine, string command) => RunAsync(machine, $"until {command}; do sleep 1; done");
@@ -77,7 +96,7 @@ internal sealed class Rack : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         using var holder = _holder;
-        foreach (var machine in holder is null ? [] : Stores.Append(Web))
+        foreach (var machine in Stores.Concat([Web, .. NewStores]).Where(name => Directory.Exists(_folder.Combine(name))))
         {
             var log = await ForeignProgram.RunAsync(
                 "/",

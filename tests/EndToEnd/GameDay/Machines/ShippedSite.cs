@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Acceptance.GameDay.Users;
 using Holdfast.Admin;
 using Xunit;
 
@@ -7,15 +8,25 @@ namespace Holdfast.Acceptance.GameDay.Machines;
 /// <summary>The set-up of docs/operate/production.md, by the commands of that page.</summary>
 internal sealed class ShippedSite : IRackStore
 {
-    /// <summary>The machine with the folder <c>holdfast-setup</c>.</summary>
-    public const string Home = "store1";
-
     private static readonly string[] s_install = Manual.FirstDay("Install");
     private static readonly string[] s_reboot = Manual.FirstDay("Reboot a machine");
 
     public Rack Rack { get; } = new();
 
-    /// <summary>True for Debian 12, with the package and the steps of 0.6.0.</summary>
+    /// <summary>The packages of the three machines.</summary>
+    public static string[] Packages => [.. Manual.PackagesOf(s_install[0]), "libfaketime"];
+
+    /// <summary>The three machines that have the sessions now.</summary>
+    public string[] Stores { get; set; } = Rack.Stores;
+
+    /// <summary>The machine with the folder <c>holdfast-setup</c>.</summary>
+    public string Home => Stores[0];
+
+    public LoadBalancer Balancer { get; } = new();
+
+    public int Debian { get; init; } = 13;
+
+    /// <summary>True for the package and the steps of 0.6.0.</summary>
     public bool IsReleased { get; init; }
 
     /// <summary>What the operator does before the files are installed.</summary>
@@ -29,14 +40,14 @@ internal sealed class ShippedSite : IRackStore
     {
         var package = await (IsReleased ? DebianPackage.ReleasedAsync() : DebianPackage.CurrentAsync());
         await Rack.StartAsync(
-            IsReleased ? 12 : 13,
-            ofStores: [.. Manual.PackagesOf(s_install[0]), "libfaketime"],
+            Debian,
+            ofStores: Packages,
             ofWeb: [.. Manual.PackagesOf(Manual.FirstDay("Start the alerts")[0]), "curl", "redis-server", "needrestart"]
         );
         Rack.Share(package);
         await Rack.RunAsync(Rack.Web, "systemctl disable --now redis-server");
-        await Task.WhenAll(Rack.Stores.Select(InstallProgramsAsync));
-        await Rack.RunAsync(Rack.Web, s_install[3]);
+        await Task.WhenAll(Stores.Select(InstallProgramsAsync));
+        await Rack.OperateAsync(Rack.Web, s_install[3]);
 
         // The applications run outside of the web server's network namespace.
         await Rack.RunAsync(Rack.Web, "echo HOLDFAST__REDIS__LISTEN_ADDRESS=0.0.0.0 >>/etc/holdfast/proxy-environment");
@@ -48,9 +59,9 @@ internal sealed class ShippedSite : IRackStore
     }
 
     /// <summary>Runs commands where the operator works.</summary>
-    public Task<string> RunAsync(string commands) => Rack.RunAsync(Home, commands);
+    public Task<string> RunAsync(string commands) => Rack.OperateAsync(Home, commands);
 
-    public Task InstallProgramsAsync(string machine) => Rack.RunAsync(machine, s_install[0]);
+    public Task InstallProgramsAsync(string machine) => Rack.OperateAsync(machine, s_install[0]);
 
     public async Task<string[]> RankAsync()
     {
@@ -68,8 +79,8 @@ internal sealed class ShippedSite : IRackStore
 
     public async Task UntilHealthyAsync()
     {
-        await Task.WhenAll(Rack.Stores.Select(store => Rack.RunAsync(store, "sudo holdfast-check")));
-        await Rack.RunAsync(Rack.Web, "holdfast status --proxy --wait 5m");
+        await Task.WhenAll(Stores.Select(store => Rack.OperateAsync(store, "sudo holdfast-check")));
+        await Rack.OperateAsync(Rack.Web, "holdfast status --proxy --wait 5m");
     }
 
     /// <summary>Waits until a machine's status names a cause. The check before a stop must then fail with it.</summary>
@@ -81,7 +92,7 @@ internal sealed class ShippedSite : IRackStore
     }
 
     public async Task<StatusView[]> ReadStatusesAsync() =>
-        Array.ConvertAll(await Task.WhenAll(Rack.Stores.Select(store => Rack.RunAsync(store, "holdfast status --json"))), text =>
+        Array.ConvertAll(await Task.WhenAll(Stores.Select(store => Rack.RunAsync(store, "holdfast status --json"))), text =>
             JsonSerializer.Deserialize(text, AdminJson.Default.StatusView)!
         );
 
@@ -90,7 +101,7 @@ internal sealed class ShippedSite : IRackStore
     /// <summary>That version cannot start without a home, which Debian's recommended <c>libnss-systemd</c> would give it.</summary>
     private async Task InstallReleasedFilesAsync()
     {
-        foreach (var store in Rack.Stores)
+        foreach (var store in Stores)
         {
             await Rack.RunAsync(store, $"echo HOME=/ >/etc/holdfast/environment; sh holdfast-setup/{store}/install");
         }

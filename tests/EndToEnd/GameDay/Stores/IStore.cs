@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.GameDay.Users;
 using Holdfast.Admin;
 using Holdfast.Proxying;
 
@@ -16,6 +17,9 @@ internal interface IStore : IAsyncDisposable
 
     /// <summary>The admin port of each instance.</summary>
     Uri[] Admins => [.. Instances.Select(instance => instance.Process.Admin)];
+
+    /// <summary>In front of the applications. By default nobody can reach it to take a web server out of use.</summary>
+    LoadBalancer Balancer => new();
 
     Task StartAsync();
 
