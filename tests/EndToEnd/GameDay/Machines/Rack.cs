@@ -77,7 +77,7 @@ internal sealed class Rack : IAsyncDisposable
     /// <summary>Runs a shell's command line on a machine, as root.</summary>
     public Task<string> RunAsync(string machine, string command) => DoAsync("run", machine, "sh", "-ec", command);
 
-    /// <summary>Runs it as the reader of the manual does, who is an ordinary user with sudo.</summary>
+    /// <summary>Runs a shell's command line on a machine, as an ordinary user with sudo.</summary>
     public Task<string> OperateAsync(string machine, string command) => DoAsync("admin", machine, "sh", "-ec", command);
 
     /// <summary>Repeats a command line until it succeeds.</summary>
