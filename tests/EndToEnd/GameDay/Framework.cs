@@ -83,6 +83,15 @@ internal sealed partial record Framework(
         },
     ];
 
+    /// <summary>Rails with the guard of docs/connect/frameworks.md.</summary>
+    public static Framework WithGuard { get; } =
+        All.Single(usual => usual.Name == "rails") with
+        {
+            Name = "rails-guard",
+            Title = "Rails with its guard",
+            Setup = "guard",
+        };
+
     /// <summary>Cookie authentication with Holdfast's own package, so it is no unchanged framework.</summary>
     public static Framework WithPackage { get; } =
         new(
@@ -100,7 +109,8 @@ internal sealed partial record Framework(
     /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>
     public bool WaitsForStore { get; init; } = true;
 
-    public static Framework Named(string name) => Assert.Single(OfWholeDay.Concat(WithLocks), one => one.Name == name);
+    public static Framework Named(string name) =>
+        Assert.Single([.. OfWholeDay, .. WithLocks, WithGuard], one => one.Name == name);
 
     private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
 

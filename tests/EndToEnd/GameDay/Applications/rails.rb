@@ -1,9 +1,13 @@
-# Rails with its sessions in its own Redis cache, and the defaults of both.
+# Rails with its sessions in its own Redis cache, and the defaults of both. With SETUP=guard, it has the manual's guard.
 ENV["RAILS_ENV"] = "production"
 require "logger"
 require "rails"
 require "action_controller/railtie"
 require "rack/handler/webrick"
+
+class SessionCache < ActiveSupport::Cache::RedisCacheStore
+  private def failsafe(*, **) = yield # an error is not a missing session
+end
 
 class Site < Rails::Application
   config.eager_load = true
@@ -11,8 +15,14 @@ class Site < Rails::Application
   config.secret_key_base = ENV.fetch("SECRET", "only for tests")
   config.logger = Logger.new($stderr)
   config.log_level = :warn
-  config.cache_store = :redis_cache_store, { url: "redis://#{ENV["STORE_LOGIN"]}#{ENV.fetch("STORE")}" }
-  config.session_store :cache_store
+
+  url = "redis://#{ENV["STORE_LOGIN"]}#{ENV.fetch("STORE")}"
+  config.cache_store = :redis_cache_store, { url: url }
+  if ENV["SETUP"] == "guard"
+    config.session_store :cache_store, cache: SessionCache.new(url: url), expire_after: 14.days
+  else
+    config.session_store :cache_store
+  end
 
   routes.append { match "/(:button)", to: "pages#show", via: :all }
 end
