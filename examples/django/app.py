@@ -18,6 +18,7 @@ CACHES = {
         "BACKEND": "django.core.cache.backends.redis.RedisCache",
         "LOCATION": "redis://127.0.0.1:6379",
         "OPTIONS": {  # a page waits while Holdfast restarts; otherwise Django logs the user out
+            "socket_timeout": 160,
             "retry": redis.retry.Retry(redis.backoff.ConstantBackoff(0.2), 100),
             "retry_on_error": [OSError, redis.ConnectionError],
         },

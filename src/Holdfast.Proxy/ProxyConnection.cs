@@ -35,6 +35,8 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
 
     public bool IsLoggedIn => _relay.IsLoggedIn;
 
+    public bool MaySendLargeCommands => _relay.HasSentLogin;
+
     public bool IsIdle => _relay.Burst.IsEmpty;
 
     public bool OnlyLogsOut => _relay.OnlyLogsOut;
@@ -89,7 +91,7 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
 
     public void Refuse(CommandException error) => _relay.Refuse(error);
 
-    public void RefuseSkipped(RespResult reason) => Refuse(Errors.Skipped(reason, _services.Limits, IsLoggedIn));
+    public void RefuseSkipped(RespResult reason) => Refuse(Errors.Skipped(reason, _services.Limits, MaySendLargeCommands));
 
     public Task ListenAsync(Task input) => _relay.ListenAsync(input);
 

@@ -5,8 +5,8 @@ using Holdfast.Threading;
 
 namespace Holdfast.Redis;
 
-/// <summary>Serves a client of an instance, which begins in the given database.</summary>
-internal delegate Task ServeClient(ClientConnection connection, int database = 0);
+/// <summary>Serves a client of an instance, after what an <see cref="EarlyConnection"/> has told it.</summary>
+internal delegate Task ServeClient(ClientConnection connection, Handshake? early = null);
 
 /// <summary>Holds a connection while the store is being opened. Its commands wait as they do in an outage.</summary>
 /// <param name="limit"><c>redis.storage_wait</c>.</param>
@@ -17,20 +17,20 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
 
     private static readonly TimeSpan s_longestOpening = TimeSpan.FromHours(1);
 
-    private int _database;
+    private Handshake _handshake = Handshake.None;
 
     /// <summary>Passes the connection on as soon as the store is open, unless its client has given up by then.</summary>
     public async Task ServeAsync()
     {
         var isServed = opened.IsCompleted || (await TryHoldAsync() && !connection.Wire.HasClosed());
-        await (isServed ? (await opened)(connection, _database) : SendLoadingAsync());
+        await (isServed ? (await opened)(connection, _handshake) : SendLoadingAsync());
     }
 
     /// <summary>Returns false unless the input is exactly one command.</summary>
     private static bool TryReadOne(ReadOnlyMemory<byte> input, out Arguments command) =>
         new RespReader(input.Length).Read(ref input, out command) == RespResult.Command && input.IsEmpty;
 
-    /// <summary>Answers each PING, and a SELECT that has used up its wait. Returns false if another command has used up its wait.</summary>
+    /// <summary>Answers each PING, a handshake, and a SELECT that has used up its wait. Returns false if another command has used up its wait.</summary>
     private async Task<bool> TryHoldAsync()
     {
         var input = connection.Input;
@@ -38,18 +38,29 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
         while (await TryTakeInputAsync())
         {
             var isOne = TryReadOne(input.Unread, out var command);
+            if (isOne && ProvisionalReplies.For(command, _handshake) is { } reply)
+            {
+                _handshake = _handshake.After(command.WordAt(0), command, reply);
+                input.Clear();
+                connection.Output.Add(reply);
+                await connection.SendAsync();
+                continue;
+            }
+
             if (!isOne || !command.Is(0, "PING"u8))
             {
                 // After a refused SELECT the connection must stay open, because phpredis would reconnect into database 0.
-                await WaitForStoreAsync(
-                    _database == RefusedSelect.NoDatabase ? s_longestOpening : limit - time.GetElapsedTime(input.Arrival.Latest)
+                var hasDatabase = _handshake.Database != RefusedSelect.NoDatabase;
+                await KeepWaitingAsync(
+                    hasDatabase ? limit - time.GetElapsedTime(input.Arrival.Latest) : s_longestOpening,
+                    subscribes: isOne && command.WordAt(0).EndsWith("SUBSCRIBE", StringComparison.Ordinal)
                 );
                 if (opened.IsCompleted || !isOne || !RefusedSelect.IsSelect(command))
                 {
                     break;
                 }
 
-                _database = RefusedSelect.DatabaseAfter(command, _database);
+                _handshake = _handshake with { Database = RefusedSelect.DatabaseAfter(command, _handshake.Database) };
             }
 
             input.Clear();
@@ -79,6 +90,22 @@ internal sealed class EarlyConnection(ClientConnection connection, Task<ServeCli
         }
 
         return false;
+    }
+
+    private async Task KeepWaitingAsync(TimeSpan timeout, bool subscribes)
+    {
+        for (; _handshake.SkipsPushes && !subscribes && timeout > WaitingPush.Interval; timeout -= WaitingPush.Interval)
+        {
+            await WaitForStoreAsync(WaitingPush.Interval);
+            if (opened.IsCompleted || connection.Wire.Stopping.IsCancellationRequested)
+            {
+                return;
+            }
+
+            connection.Push();
+        }
+
+        await WaitForStoreAsync(timeout);
     }
 
     private async Task WaitForStoreAsync(TimeSpan timeout)

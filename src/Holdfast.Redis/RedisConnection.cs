@@ -61,12 +61,18 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     public bool FailsOver => Client.Dialect.FailsOver;
 
     /// <param name="access">Null to let everybody do everything.</param>
-    /// <param name="database">As <see cref="EarlyConnection"/> has left it.</param>
-    public static async Task ServeAsync(Dispatcher dispatcher, AccessControl? access, ClientConnection connection, int database)
+    /// <param name="early">As <see cref="EarlyConnection"/> has left it.</param>
+    public static async Task ServeAsync(Dispatcher dispatcher, AccessControl? access, ClientConnection connection, Handshake early)
     {
         using RedisConnection served = new(dispatcher, access, connection);
-        served.Client.Database = database;
+        served.Client.Database = early.Database;
         dispatcher.Server.Clients.Add(served.Client);
+        if (early.IsResp3 && !await served.TryRepeatAsync(early))
+        {
+            await connection.SendLastAsync();
+            return;
+        }
+
         connection.AwaitLogin(served);
         await connection.ServeAsync(served);
         await served.Client.Dialect.EndAsync(connection);
@@ -134,8 +140,36 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
     public void Dispose()
     {
+        // A proxy reports its own clients. A close stops the commands only in an outage.
+        if (IsLoggedIn && !FailsOver && Client.Waiting.Stopped.IsCancellationRequested)
+        {
+            _departure.ReportHangUp(Client.LibraryName);
+        }
+
         Client.Dispose();
         _pipeline.Abandon();
         _departure.Dispose();
+    }
+
+    /// <summary>Runs the commands that have got provisional replies. After a failure, the output has the error.</summary>
+    private async Task<bool> TryRepeatAsync(Handshake handshake)
+    {
+        foreach (var command in handshake.ToCommands())
+        {
+            _pipeline.Add(new(command, Client, _dispatcher.Server) { ArrivedAt = _sessions.Time.GetTimestamp() });
+            while (!_pipeline.IsIdle)
+            {
+                await _pipeline.RunNextAsync();
+            }
+
+            if (_connection.Output.Bytes.Span.StartsWith("-"u8))
+            {
+                return false;
+            }
+
+            _connection.Output.Dispose();
+        }
+
+        return true;
     }
 }

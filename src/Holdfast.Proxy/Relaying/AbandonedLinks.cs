@@ -1,5 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Resp.Commands;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Proxy.Relaying;

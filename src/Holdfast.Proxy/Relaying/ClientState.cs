@@ -19,6 +19,9 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     public Handshake Handshake { get; private set; } = Handshake.None;
 
+    /// <summary>True from a <see cref="ProvisionalReplies">provisional reply</see> to HELLO until an instance accepts the handshake.</summary>
+    public bool IsProvisional { get; set; }
+
     /// <summary>Null if the client has never sent a command about subscriptions.</summary>
     public Subscribed? Subscribed { get; private set; }
 
@@ -97,7 +100,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     public void Dispose() => EndTransaction();
 
     public static bool MayChangeConnection(Request request) =>
-        Handshake.MayBeChangedBy(request) || request.Command?.Has(Traits.Subscribes) is true;
+        Handshake.MayBeChangedBy(request.Name) || request.Command?.Has(Traits.Subscribes) is true;
 
     private static long SizeOf(Request request) => request.Arguments.Size + RequestBytes;
 
@@ -116,7 +119,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     private void NoteRun(Request request, ReadOnlyMemory<byte> reply)
     {
-        Handshake = Handshake.After(request, reply.Span);
+        Handshake = Handshake.After(request.Name, request.Arguments, reply.Span);
         if (Subscribed.IsWrapped(request, reply.Span))
         {
             (Subscribed ??= new()).Note(request, reply);
@@ -129,7 +132,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     private void NoteControl(Request request, ReadOnlyMemory<byte> reply, bool isError)
     {
-        HasLeftTraces |= request.Name is "MULTI" or "WATCH" || Handshake.MayBeChangedBy(request);
+        HasLeftTraces |= request.Name is "MULTI" or "WATCH" || Handshake.MayBeChangedBy(request.Name);
         NoteRun(request, reply);
         switch (request.Command!.Name)
         {

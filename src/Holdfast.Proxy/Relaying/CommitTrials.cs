@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Proxy.Instances;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 

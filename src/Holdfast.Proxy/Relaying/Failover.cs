@@ -14,6 +14,9 @@ internal enum Preparation
 
     /// <summary>The instance has refused the client's login on a new link.</summary>
     LoginRefused,
+
+    /// <summary>No instance answers, so the first command gets one of the <see cref="ProvisionalReplies"/>.</summary>
+    Provisional,
 }
 
 /// <summary>Gives one client a link that is fit for its next commands, and takes the consequences when that link is lost.</summary>
@@ -72,7 +75,11 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         var (attempts, result) = (context.Attempts, Preparation.Failed);
         while (result == Preparation.Failed && context.State == RelayState.Routing)
         {
-            if ((Link is null ? attempts.ChooseNext(context.IsLate, Fencing.IsDue) : Instance) is { } instance)
+            if (Link is null && context.NeedsProvisionalReply)
+            {
+                result = Preparation.Provisional;
+            }
+            else if ((Link is null ? attempts.ChooseNext(context.IsLate, Fencing.IsDue) : Instance) is { } instance)
             {
                 result = await PrepareAsync(instance);
             }
@@ -228,6 +235,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
                     abandoned.Token,
                     state.LoseDatabase
                 );
+                state.IsProvisional &= !isLoggedIn;
             }
 
             if (isLoggedIn && MustFenceBefore(context.Burst.First))

@@ -74,6 +74,9 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
     /// <summary>Whether the client has given up, and no instance can both read and write.</summary>
     public bool ClientLeftInOutage { get; init; }
 
+    /// <inheritdoc cref="RelayContext.NeedsProvisionalReply"/>
+    public bool NeedsProvisionalReply { get; init; }
+
     /// <summary>Whether <see cref="ExpectedWait"/> matters.</summary>
     public bool MayTryNewLink => FailedAlone is null && !IsInBacklog && Repeat != Repeat.Never && (HasUntried || MayBeForgotten);
 
@@ -95,7 +98,7 @@ internal readonly record struct Hang(TimeSpan Waited, Repeat Repeat, InstanceSta
             return Remedy.Wait;
         }
 
-        if (MustLeave && !IsInBacklog)
+        if ((MustLeave && !IsInBacklog) || NeedsProvisionalReply)
         {
             return Remedy.Leave;
         }

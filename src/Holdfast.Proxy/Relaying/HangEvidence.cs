@@ -59,6 +59,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
             HasFailed = context.Attempts.HasFailed,
             MayTakeLong = link is not null && MayTakeLong(context, underWay),
             ClientLeftInOutage = noneCanWrite && context.HasGivenUp(),
+            NeedsProvisionalReply = context.NeedsProvisionalReply,
         };
         var target = untried ?? instance;
         return (hang with { ExpectedWait = hang.MayTryNewLink ? ExpectedWaitOn(target, waited) : null }, target);
@@ -111,5 +112,5 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private Handshake ExpectedLogin() =>
         underWay
             .Where(request => request.MayLogIn)
-            .Aggregate(context.Client.Handshake, (login, request) => login.After(request, "+OK"u8));
+            .Aggregate(context.Client.Handshake, (login, request) => login.After(request.Name, request.Arguments, "+OK"u8));
 }

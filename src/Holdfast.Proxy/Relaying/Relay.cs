@@ -49,6 +49,9 @@ internal sealed class Relay : IDisposable
 
     public bool IsLoggedIn => _context.IsLoggedIn;
 
+    /// <inheritdoc cref="RelayContext.HasSentLogin"/>
+    public bool HasSentLogin => _context.HasSentLogin;
+
     /// <inheritdoc cref="ICommandHandler.OnlyLogsOut"/>
     public bool OnlyLogsOut => _burst.OnlyDeletes && _context.Client.Queued is null;
 
@@ -147,6 +150,12 @@ internal sealed class Relay : IDisposable
             // The client's library connects again, and shows the error of its login.
             _own.Refuse(Errors.NotLoggedIn());
             _context.Become(RelayState.Closing);
+        }
+        else if (preparation == Preparation.Provisional)
+        {
+            _context.Client.IsProvisional |= _burst.First.MayLogIn;
+            PassOn(_burst.First, ProvisionalReplies.For(_burst.First.Arguments, _context.Client.Handshake));
+            Advance();
         }
         else if (preparation == Preparation.Failed)
         {

@@ -1,5 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Sessions;
 
@@ -32,7 +33,18 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     /// <summary>What is left of the time that the pending commands may wait.</summary>
     public TimeSpan TimeLeft => Services.StorageWait - Services.Time.GetElapsedTime(Burst.ArrivedAt);
 
-    public bool IsLoggedIn => !services.Pool.NeedsLogin || Client.Handshake.Token is not null;
+    public bool IsLoggedIn => HasSentLogin && !(services.Pool.NeedsLogin && Client.IsProvisional);
+
+    /// <summary>As <see cref="IsLoggedIn"/>, but also true while no instance has been able to check the password.</summary>
+    public bool HasSentLogin => !services.Pool.NeedsLogin || Client.Handshake.Token is not null;
+
+    /// <summary>Whether the client waits for a step of its handshake that no instance can answer now.</summary>
+    public bool NeedsProvisionalReply =>
+        services.Pool.Best >= InstanceState.Silent
+        && services.Time.GetElapsedTime(Burst.ArrivedAt) >= ProvisionalReplies.Delay
+        && Client is { IsInTransaction: false, IsSubscribed: false }
+        && Burst.Pending is [{ Error: null } only]
+        && ProvisionalReplies.For(only.Arguments, Client.Handshake) is not null;
 
     public bool IsLate => TimeLeft <= TimeSpan.Zero;
 
@@ -80,6 +92,11 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
 
     public void Dispose()
     {
+        if (HasSentLogin)
+        {
+            _departure.ReportHangUp(Client.Handshake.LibraryName);
+        }
+
         Client.Dispose();
         _departure.Dispose();
     }

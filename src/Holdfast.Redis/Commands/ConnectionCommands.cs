@@ -39,22 +39,6 @@ internal static class ConnectionCommands
         IsOnlyWarning = true,
     };
 
-    /// <summary>The reply to HELLO. Clients need all of its entries.</summary>
-    public static Reply Greeting(bool isResp3, long id, string mode, string role)
-    {
-        (string Name, Reply Value)[] entries =
-        [
-            ("server", Reply.String("holdfast")),
-            ("version", Reply.String(ReleaseInfo.Version)),
-            ("proto", Reply.Integer(isResp3 ? 3 : 2)),
-            ("id", Reply.Integer(id)),
-            ("mode", Reply.String(mode)),
-            ("role", Reply.String(role)),
-            ("modules", Reply.Array()),
-        ];
-        return Reply.Map([.. entries.SelectMany(entry => new[] { Reply.String(entry.Name), entry.Value })]);
-    }
-
     private static async ValueTask<Reply> AuthAsync(Call call)
     {
         var count = call.Arguments.Count;
@@ -83,7 +67,7 @@ internal static class ConnectionCommands
 
         await ApplyHelloOptionsAsync(call);
         client.HasAskedForResp3 = client.IsResp3 = client.Login.IsComplete ? version == 3 : throw Errors.NotLoggedIn();
-        return Greeting(client.IsResp3, client.Id, mode: "standalone", role: "master");
+        return HelloReply.Of(client.IsResp3, client.Id, mode: "standalone", role: "master");
     }
 
     /// <summary>As in Redis 7.0, an option holds even if a later one is wrong.</summary>

@@ -95,7 +95,7 @@ internal sealed class SentinelDialog(SentinelQuestions questions, Action close)
             };
         }
 
-        return ConnectionCommands.Greeting(_isResp3, id: 0, mode: "sentinel", role: "sentinel");
+        return HelloReply.Of(_isResp3, id: 0, mode: "sentinel", role: "sentinel");
     }
 
     private Reply Quit()

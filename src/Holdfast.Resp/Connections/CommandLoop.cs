@@ -162,7 +162,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
     /// <summary>Returns false if the budget has no room for a large command, or the client has not logged in.</summary>
     private bool TryReserve(long bytes)
     {
-        var isAllowed = bytes <= ExemptCommandBytes || (bytes <= MaxCommandBytes && handler.IsLoggedIn);
+        var isAllowed = bytes <= ExemptCommandBytes || (bytes <= MaxCommandBytes && handler.MaySendLargeCommands);
         if (!isAllowed || !handler.Budget.TryCover(ref _reserved, bytes, ExemptCommandBytes))
         {
             return false;

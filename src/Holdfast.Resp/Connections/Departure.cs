@@ -20,8 +20,29 @@ internal sealed class Departure(ClientConnection connection, Limits limits, Refu
     /// <summary>Null until a logout has asked for a place.</summary>
     private bool? _hasPlace;
 
-    /// <summary>Whether the commands must not wait for the storage any longer.</summary>
-    public bool HasGivenUp() => connection.Wire.HasClosed() && !(connection.EndsWithLogouts && TryKeepPlace());
+    private volatile bool _hasHungUp;
+
+    /// <summary>Whether the commands must not wait for the storage any longer. Ask only while they wait.</summary>
+    public bool HasGivenUp()
+    {
+        if (!connection.Wire.HasClosed())
+        {
+            return false;
+        }
+
+        _hasHungUp |= connection.State == ConnectionState.Open; // the server's own stop also ends the input
+        return !(connection.EndsWithLogouts && TryKeepPlace());
+    }
+
+    /// <summary>Tells the operator if the client has left while its commands waited. Call this at the end of the connection.</summary>
+    /// <param name="library">What the client has sent with <c>CLIENT SETINFO</c>.</param>
+    public void ReportHangUp(string? library)
+    {
+        if (_hasHungUp)
+        {
+            refusals.Report(ClientTimeouts.RefusalFor(library), connection.Address);
+        }
+    }
 
     public void Dispose()
     {

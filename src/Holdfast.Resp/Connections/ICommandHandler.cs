@@ -18,6 +18,9 @@ internal interface ICommandHandler
     /// <summary>Only a client that has logged in can use the budget. Any thread may ask.</summary>
     bool IsLoggedIn { get; }
 
+    /// <summary>A client with a provisional login believes that it has logged in, so its first command may be large.</summary>
+    bool MaySendLargeCommands => IsLoggedIn;
+
     /// <summary>Whether all added commands are answered.</summary>
     bool IsIdle => true;
 

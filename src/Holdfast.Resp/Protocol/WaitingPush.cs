@@ -9,6 +9,8 @@ namespace Holdfast.Resp.Protocol;
 /// </remarks>
 internal static class WaitingPush
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
     private static readonly byte[] s_push = ">1\r\n$16\r\nholdfast-waiting\r\n"u8.ToArray();
 
     /// <summary>

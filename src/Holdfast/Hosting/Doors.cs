@@ -8,6 +8,7 @@ using Holdfast.Operations;
 using Holdfast.Redis;
 using Holdfast.Redis.Commands;
 using Holdfast.Redis.Proxies;
+using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
@@ -48,7 +49,7 @@ internal sealed class Doors
         ReadPasswordUsage = () =>
             access?.ReadPasswordUsage(redis.Clients.WithMonitors.Select(client => client.Login.Credential)) ?? [];
         RedisConnections = new OpenConnections(redis.Clients, health, time);
-        Redis = (connection, database) => RedisConnection.ServeAsync(commands, access, connection, database);
+        Redis = (connection, early) => RedisConnection.ServeAsync(commands, access, connection, early ?? Handshake.None);
     }
 
     public RequestMetrics Metrics { get; }

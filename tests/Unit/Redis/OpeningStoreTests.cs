@@ -52,9 +52,34 @@ public sealed class OpeningStoreTests : IAsyncDisposable
         Assert.True(await client.IsClosedAsync());
     }
 
-    private async Task<Uri> BeginAsync(TimeSpan wait)
+    [Theory]
+    [InlineData("right", "+OK\r\n")]
+    [InlineData("wrong", "-WRONGPASS ")]
+    public async Task A_new_connection_of_redis_py_8_gets_pushes_and_its_password_is_checked_later(string password, string reply)
+    {
+        const string Push = ">1\r\n$16\r\nholdfast-waiting\r\n";
+        await using var python = await RedisSocket.ConnectAsync(await BeginAsync(TimeSpan.FromHours(1), password: "right"));
+        Assert.StartsWith("%7", await python.AskAsync("HELLO", "3", "AUTH", "default", password));
+        Assert.StartsWith("-ERR unknown", await python.AskAsync("CLIENT", "MAINT_NOTIFICATIONS", "ON"));
+        Assert.Equal("+OK\r\n", await python.AskAsync("CLIENT", "SETINFO", "LIB-NAME", "redis-py"));
+        Assert.Equal("+OK\r\n", await python.AskAsync("CLIENT", "SETINFO", "LIB-VER", "8.1.0"));
+        var heard = await python.AskAsync("SET", "k", "v");
+        Assert.Equal(Push, heard);
+
+        _mayOpen.Set();
+        while (heard == Push)
+        {
+            heard = await python.ReadReplyAsync();
+        }
+
+        Assert.StartsWith(reply, heard);
+        Assert.Equal(password == "right", _store.Keys.Contains("k"));
+    }
+
+    private async Task<Uri> BeginAsync(TimeSpan wait, string? password = null)
     {
         var options = RedisCommandTests.Options();
+        options.Redis.Password = password;
         options.Redis.StorageWait = wait;
         TaskCompletionSource isBound = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TestEngine engine = new(() =>

@@ -74,7 +74,7 @@ public sealed class RefusedSelectTests
         Assert.StartsWith("-LOADING", await client.AskAsync("SELECT", "1"), StringComparison.Ordinal);
         await client.SendAsync(RedisSocket.Encode("GET", "a"));
         await Task.Delay(TimeSpan.FromMilliseconds(200), time);
-        opened.SetResult((_, database) => Task.FromResult(passedOn = database));
+        opened.SetResult((_, early) => Task.FromResult(passedOn = early!.Database));
         await serving;
 
         Assert.Equal(RefusedSelect.NoDatabase, passedOn);

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Access;
-using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
-namespace Holdfast.Proxy.Relaying;
+namespace Holdfast.Resp.Commands;
 
 /// <summary>What a client has told its connection, and a new link must be told again.</summary>
 /// <remarks>It has the client's token, so it has no text for a log.</remarks>
@@ -21,22 +20,21 @@ internal sealed record Handshake
 
     public bool SkipsPushes => IsResp3 && WaitingPush.IsSkippedBy(LibraryName, LibraryVersion);
 
+    public string? LibraryName { get; private init; }
+
     /// <summary>Null for the user <c>default</c>.</summary>
     private byte[]? User { get; init; }
 
     private string? Name { get; init; }
 
-    private string? LibraryName { get; init; }
-
     private string? LibraryVersion { get; init; }
 
-    public static bool MayBeChangedBy(Request request) => request.Name is "AUTH" or "HELLO" or "SELECT" or "CLIENT" or "RESET";
+    public static bool MayBeChangedBy(string name) => name is "AUTH" or "HELLO" or "SELECT" or "CLIENT" or "RESET";
 
     /// <summary>The handshake after a command that has run, with this reply.</summary>
-    public Handshake After(Request request, ReadOnlySpan<byte> reply)
-    {
-        var arguments = request.Arguments;
-        return request.Name switch
+    /// <param name="name">In capitals. Empty if the number of arguments is wrong.</param>
+    public Handshake After(string name, Arguments arguments, ReadOnlySpan<byte> reply) =>
+        name switch
         {
             "HELLO" => AfterHello(arguments, reply),
             "SELECT" when reply[0] == '-' => this with { Database = RefusedSelect.DatabaseAfter(arguments, Database) },
@@ -52,7 +50,6 @@ internal sealed record Handshake
             "CLIENT" when arguments.Is(1, "SETINFO"u8) => this with { LibraryVersion = TextOf(arguments[3]) },
             _ => this,
         };
-    }
 
     /// <summary>The commands that tell it to a new link. The login always has a user, because an instance without a password accepts only <c>default</c>.</summary>
     public IEnumerable<Arguments> ToCommands()
