@@ -29,7 +29,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         call.Client.UsesSubscriptions |= call.Command?.Has(Traits.Subscribes) is true;
         try
         {
-            command.Operation = Admission.Check(call);
+            command.Operation = Admission.CheckFromClient(call);
             command.IsAdmitted = call.Client.Pending.Queued is null || call.Command!.Has(Traits.NeverQueued);
             if (!command.IsAdmitted)
             {

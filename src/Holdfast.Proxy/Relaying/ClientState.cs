@@ -33,6 +33,9 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     /// <summary>Whether the link lacks a watch or an error of the transaction. Its EXEC must then not reach the instance.</summary>
     public bool IsTransactionLost { get; private set; }
 
+    /// <summary>The proxy refuses these itself, because the read could otherwise reach another link than the request.</summary>
+    public CachingRequest Caching { get; } = new();
+
     public bool IsInTransaction => _queued is not null || _isWatching;
 
     /// <summary>Whether a new link needs to be told nothing.</summary>
@@ -93,6 +96,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     /// <summary>Forgets the queue and the watches.</summary>
     public void EndTransaction()
     {
+        Caching.End();
         budget.Release(_reserved);
         (_queued, _queuedBytes, _reserved, _isWatching, _isSpoiled, IsTransactionLost) = (null, 0, 0, false, false, false);
     }

@@ -25,7 +25,8 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         || !request.RecordedReply.IsEmpty
         || (request.Name == "EXEC" && Client.IsTransactionLost)
         || IsForProxy(request)
-        || LacksDatabase(request);
+        || LacksDatabase(request)
+        || Client.Caching.Blocks(request.Command, request.Arguments);
 
     /// <summary>Returns false if an instance must answer the command.</summary>
     public bool TryAnswer(Request request)
@@ -41,9 +42,12 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         }
         else if (LacksDatabase(request))
         {
-            var refused = RefusedSelect.Error();
-            context.Services.Refusals.Report(refused.Refusal!, context.Connection.Address, context.IsLoggedIn);
-            Fail(request, refused.Message);
+            ReportAndFail(request, RefusedSelect.Error());
+        }
+        else if (Client.Caching.Blocks(request.Command, request.Arguments))
+        {
+            Client.Caching.NoteBlocked(request.Command!, request.Arguments, isInTransaction: Client.Queued is not null);
+            ReportAndFail(request, CachingRequest.Error());
         }
         else if (request.Error is { } error)
         {
@@ -103,6 +107,12 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
 
     /// <summary>A new link knows nothing of a SELECT that was refused earlier.</summary>
     private bool LacksDatabase(Request request) => RefusedSelect.Blocks(request.Command, Client.Handshake.Database);
+
+    private void ReportAndFail(Request request, CommandException error)
+    {
+        context.Services.Refusals.Report(error.Refusal!, context.Connection.Address, context.IsLoggedIn);
+        Fail(request, error.Message);
+    }
 
     private void CountAndFail(Request request, string error)
     {

@@ -1,5 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Operations;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
@@ -25,6 +26,8 @@ internal sealed class PendingTransaction(SessionService sessions)
     public bool IsSpoiled { get; private set; }
 
     public IEnumerable<Watch> Watches => _watches.Values;
+
+    public CachingRequest Caching { get; } = new();
 
     public void Begin() => Queued = [];
 
@@ -59,6 +62,7 @@ internal sealed class PendingTransaction(SessionService sessions)
     /// <summary>Forgets the commands and the watches.</summary>
     public void Clear()
     {
+        Caching.End();
         foreach (var watch in _watches.Values)
         {
             sessions.Watches.Remove(watch);

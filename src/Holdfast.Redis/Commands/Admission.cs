@@ -9,6 +9,19 @@ namespace Holdfast.Redis.Commands;
 /// <summary>The checks that every command passes, from a client, a queue or a script alike.</summary>
 internal static class Admission
 {
+    /// <summary>As <see cref="Check"/>, for a command that has just arrived.</summary>
+    public static Operation CheckFromClient(Call call)
+    {
+        var pending = call.Client.Pending;
+        if (pending.Caching.Blocks(call.Command, call.Arguments) && call.Client.Login.IsComplete)
+        {
+            pending.Caching.NoteBlocked(call.Command!, call.Arguments, isInTransaction: pending.Queued is not null);
+            throw CachingRequest.Error();
+        }
+
+        return Check(call);
+    }
+
     /// <summary>Returns what the command does to its keys.</summary>
     /// <exception cref="CommandException">The command may not run.</exception>
     public static Operation Check(Call call)

@@ -20,8 +20,9 @@ internal static class ClientSubcommands
                 new("INFO", 2, ClientListing.Info),
                 new("LIST", -2, ClientListing.List),
                 new("KILL", -3, ClientListing.Kill),
+                new("TRACKING", -3, Track),
             ],
-            "CACHING GETREDIR NO-EVICT PAUSE REPLY TRACKING TRACKINGINFO UNBLOCK UNPAUSE",
+            "CACHING GETREDIR NO-EVICT PAUSE REPLY TRACKINGINFO UNBLOCK UNPAUSE",
             "Turn that off in the client or the tool."
         );
 
@@ -44,6 +45,19 @@ internal static class ClientSubcommands
 
         return name.IsEmpty ? null : Encoding.ASCII.GetString(name);
     }
+
+    /// <summary>With OPTIN, the client caches nothing until it sends a <see cref="CachingRequest"/>. valkey-go sends this at each connect.</summary>
+    private static Reply Track(Call call) =>
+        Enumerable
+            .Range(2, call.Arguments.Count - 2)
+            .Select(call.Arguments.WordAt)
+            .Where(word => word != "NOLOOP")
+            .ToList() switch
+        {
+            ["OFF"] or ["ON", "OPTIN"] => Reply.Ok,
+            ["ON", ..] => throw CachingRequest.Error(isOnlyWarning: true),
+            _ => throw Errors.Syntax(),
+        };
 
     private static Reply SetName(Call call)
     {

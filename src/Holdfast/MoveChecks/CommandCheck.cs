@@ -98,6 +98,14 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
             );
         }
 
+        if (name == "CLIENT TRACKING")
+        {
+            return new(
+                "Holdfast allows no client-side caching. It takes this only with OPTIN, as valkey-go sends it.",
+                IsNote: true
+            );
+        }
+
         if (name == "CONFIG SET")
         {
             return new($"Holdfast takes only {KeyEventClasses.Name}. As a rule only operators set anything else.", IsNote: true);

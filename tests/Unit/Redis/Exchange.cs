@@ -24,7 +24,7 @@ internal static partial class Exchange
     public static string TextOf(JsonNode? text) =>
         text is JsonObject ? string.Concat(Enumerable.Repeat((string)text["repeat"]!, (int)text["times"]!)) : (string)text!;
 
-    /// <summary>Turns a reply of version 2 of the protocol into the form that the files have.</summary>
+    /// <summary>Turns a reply of version 2 of the protocol, or a null of version 3, into the form that the files have.</summary>
     public static JsonNode? ParseReply(ref ReadOnlySpan<char> bytes)
     {
         var end = bytes.IndexOf('\r');
@@ -46,6 +46,8 @@ internal static partial class Exchange
                 }
 
                 return items;
+            case '_':
+                return null;
             case ':':
                 return NumberIn(line);
             case '-':
