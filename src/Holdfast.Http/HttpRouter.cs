@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Holdfast.Configuration;
+using Holdfast.Limiting;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -23,6 +24,7 @@ internal sealed class HttpRouter(
     IReadOnlyDictionary<string, RequestDelegate> operators,
     IEnumerable<AdminEndpoint> actions,
     Func<HttpContext, bool> isAdmin,
+    Refusals refusals,
     ILogger logger)
 {
     private const int LongestPath = 64;
@@ -44,6 +46,12 @@ internal sealed class HttpRouter(
 
         var isWebPage = !onAdmin && sessions.IsWebPage(context.Request);
         var endpoint = isWebPage ? null : FindEndpoint(context, path, onAdmin);
+        if (endpoint is null && !isWebPage && ForeignClients.Recognize(context.Request) is { } foreign)
+        {
+            path.Return();
+            return ForeignClients.RefuseAsync(context, foreign, refusals);
+        }
+
         if (endpoint is null)
         {
             var problem = isWebPage ? ProblemDetails.Forbidden : path.IsMalformed ? ProblemDetails.MalformedPath : ProblemDetails.NotFound;

@@ -62,6 +62,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         if (command.Effect.Written.Writes > 0)
         {
             server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
+            client.NoteStored();
         }
 
         // A delete that has found no key counts too: it may repeat a logout that no replica has yet.

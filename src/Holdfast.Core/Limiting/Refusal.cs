@@ -29,6 +29,9 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
     /// <summary>True if applications work despite it, or if a stranger can cause it. It then never changes the state of the status.</summary>
     public bool IsOnlyWarning { get; init; }
 
+    /// <summary>True for a command that the workers of job queues need.</summary>
+    public bool IsOfQueue { get; init; }
+
     public static Refusal FlushTurnedOff { get; } =
         new(
             RefusalKind.Right,

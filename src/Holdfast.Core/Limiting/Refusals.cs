@@ -25,6 +25,7 @@ internal sealed class Refusals
         _time = time;
         _started = time.GetTimestamp();
         _logger = logger;
+        Queues = new(time);
         _counter = meters
             .Create(RequestMetrics.MeterName)
             .CreateCounter<long>(
@@ -37,6 +38,8 @@ internal sealed class Refusals
             Count(kind, 0); // alerts need series that exist
         }
     }
+
+    public StrandedQueues Queues { get; }
 
     public static string NameOf(RefusalKind kind) =>
         kind switch
@@ -54,6 +57,11 @@ internal sealed class Refusals
     public void Report(Refusal refusal, string client, bool isLoggedIn = false)
     {
         Count(refusal.Kind, 1);
+        if (refusal.IsOfQueue && isLoggedIn)
+        {
+            Queues.NoteRefused(client, refusal);
+        }
+
         bool isDue;
         lock (_seen)
         {

@@ -25,6 +25,9 @@ internal sealed class Client(
     private string? _proxiedAddress;
     private bool _hasWrittenSinceWait;
 
+    /// <summary>The address under which it has last stored something. A proxy's link changes its client.</summary>
+    private string? _storedAs;
+
     /// <summary>Different for each connection of the process.</summary>
     public long Id { get; } = clients.NextId();
 
@@ -105,6 +108,14 @@ internal sealed class Client(
         if (!_hasWrittenSinceWait)
         {
             (WrittenTo, _hasWrittenSinceWait) = (sessions.Store.Capabilities.Replicas?.Primary ?? "", true);
+        }
+    }
+
+    public void NoteStored()
+    {
+        if (_storedAs != Address)
+        {
+            sessions.Refusals.Queues.NoteStored(_storedAs = Address);
         }
     }
 

@@ -64,10 +64,10 @@ internal static class Errors
     }
 
     /// <summary>For bytes that are no command.</summary>
-    public static CommandException Malformed(string problem) =>
+    public static CommandException Malformed(string problem, Refusal? foreignProtocol = null) =>
         new(
             $"ERR Protocol error: {problem}",
-            refusal: new(
+            refusal: foreignProtocol ?? new(
                 RefusalKind.UnknownCommand,
                 "it is not the Redis protocol",
                 "Check the client's port, and whether it uses TLS."

@@ -12,15 +12,18 @@ internal static class UnknownCommands
     public const string Replication = "replication";
     public const string Management = "commands to manage a Redis server";
 
+    private const string Streams = "streams";
+    private const string Blocking = "blocking commands";
+
     public static IReadOnlyList<(string Family, string Names)> NotOffered { get; } =
     [
         (
             "geographic commands",
             "GEOADD GEODIST GEOHASH GEOPOS GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO GEOSEARCH GEOSEARCHSTORE"
         ),
-        ("streams", "XACK XADD XAUTOCLAIM XCLAIM XDEL XGROUP XINFO XLEN XPENDING XRANGE XREAD XREADGROUP XREVRANGE XSETID XTRIM"),
+        (Streams, "XACK XADD XAUTOCLAIM XCLAIM XDEL XGROUP XINFO XLEN XPENDING XRANGE XREAD XREADGROUP XREVRANGE XSETID XTRIM"),
         ("bitmaps", "BITCOUNT BITFIELD BITFIELD_RO BITOP BITPOS GETBIT SETBIT PFADD PFCOUNT PFMERGE"),
-        ("blocking commands", "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
+        (Blocking, "BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN"),
         (Replication, "FAILOVER PSYNC REPLCONF REPLICAOF SLAVEOF SYNC"),
         ("functions", "FCALL FCALL_RO FUNCTION"),
         (Management, "ACL BGREWRITEAOF DEBUG MONITOR OBJECT SAVE SHUTDOWN"),
@@ -60,6 +63,7 @@ internal static class UnknownCommands
                 : new(RefusalKind.UnknownCommand, $"Holdfast does not support {name}", advice ?? Elsewhere)
                 {
                     IsOnlyWarning = FamilyOf(name) == Management,
+                    IsOfQueue = FamilyOf(name) is Streams or Blocking,
                 }
         );
     }

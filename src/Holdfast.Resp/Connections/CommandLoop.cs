@@ -152,7 +152,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
                 break;
             case RespResult.Malformed:
                 connection.Close();
-                handler.Refuse(Errors.Malformed(_reader.Problem));
+                handler.Refuse(Errors.Malformed(_reader.Problem, _reader.ForeignProtocol));
                 return RespResult.Incomplete;
         }
 

@@ -1,3 +1,5 @@
+using System.Text;
+using Holdfast.Limiting;
 using Holdfast.Values;
 
 namespace Holdfast.Resp.Protocol;
@@ -18,6 +20,8 @@ internal sealed class RespReader(long maxArgumentBytes)
     /// <summary>A marker, a number of 64 bits, CR and LF.</summary>
     private const int MaxHeaderBytes = 23;
 
+    private const string OnlyRedis = "this port is for Redis clients";
+
     private readonly List<Range> _arguments = [];
     private int _argumentsLeft;
 
@@ -33,6 +37,9 @@ internal sealed class RespReader(long maxArgumentBytes)
 
     /// <summary>Why the input is malformed. It has nothing of the input but a marker.</summary>
     public string Problem { get; private set; } = "";
+
+    /// <summary>Null unless the malformed input is one of the <see cref="ForeignProtocols"/>.</summary>
+    public Refusal? ForeignProtocol { get; private set; }
 
     /// <summary>The memory that the incomplete command takes besides its bytes.</summary>
     public long OverheadBytes => (long)_arguments.Count * Arguments.OverheadBytes;
@@ -119,7 +126,13 @@ internal sealed class RespReader(long maxArgumentBytes)
     private RespResult ReadInline(ref ReadOnlyMemory<byte> input, out Arguments arguments)
     {
         arguments = default;
-        var end = input.Span[..Math.Min(input.Length, InlineCommand.MaxBytes)].IndexOf((byte)'\n');
+        var start = input.Span[..Math.Min(input.Length, InlineCommand.MaxBytes)];
+        if ((ForeignProtocol = ForeignProtocols.FindBinary(start)) is not null)
+        {
+            return Malformed(OnlyRedis);
+        }
+
+        var end = start.IndexOf((byte)'\n');
         if (end < 0)
         {
             return input.Length >= InlineCommand.MaxBytes ? Malformed("too big inline request") : RespResult.Incomplete;
@@ -132,7 +145,14 @@ internal sealed class RespReader(long maxArgumentBytes)
 
         if (InlineCommand.IsHttp(words))
         {
-            return Malformed("this port is for Redis clients, not for HTTP");
+            var headers = Encoding.Latin1.GetString(start).Split('\n');
+            ForeignProtocol = headers.Select(ForeignProtocols.FindHttp).FirstOrDefault(found => found is not null);
+            return Malformed($"{OnlyRedis}, not for HTTP");
+        }
+
+        if ((ForeignProtocol = ForeignProtocols.FindText(words)) is not null)
+        {
+            return Malformed(OnlyRedis);
         }
 
         input = input[(end + 1)..];

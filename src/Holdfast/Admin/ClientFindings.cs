@@ -36,6 +36,15 @@ internal static class ClientFindings
             });
     }
 
+    /// <param name="queues">As <see cref="StrandedQueues.Read"/>.</param>
+    public static IEnumerable<Finding> OfQueues(IEnumerable<(string Address, Refusal Refusal)> queues) =>
+        from queue in queues.Take(MaxRefusals)
+        let problem = $"seems to run a job queue here, whose jobs are stored and never run: {queue.Refusal.Cause}. {queue.Refusal.Remedy}"
+        select new Finding(Impact.ClientsFail, $"The application at {queue.Address} {problem}")
+        {
+            PublicText = $"An application {problem}",
+        };
+
     /// <param name="share">As <see cref="Transactions.Logouts.ReusedIds.ReadShare"/>.</param>
     public static IEnumerable<Finding> OfReusedIds(double share)
     {

@@ -105,6 +105,7 @@ internal sealed class StatusReader(
     private IEnumerable<Finding> FindRefusedClients() =>
         ClientFindings
             .Of(findLockout(), service.Refusals.ReadRecurring())
+            .Concat(ClientFindings.OfQueues(service.Refusals.Queues.Read()))
             .Concat(ClientFindings.OfLockedOut(service.Users.Applications.ListLockedOut()))
             .Concat(ClientFindings.OfReusedIds(service.Tombstones.Reuse.ReadShare(service.Store.NowMs)));
 }

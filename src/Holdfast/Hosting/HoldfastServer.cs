@@ -140,7 +140,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         SessionCounter sessions = new(doors.Sessions, sweeper);
         SessionMetrics.Register(meters, sessions);
         HttpRouter router = new(
-            _options.Service, _options.Admin.Only, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin, _logger);
+            _options.Service, _options.Admin.Only, doors.Http, Operators(sessions), Actions(history, doors, sessions, mover), _kestrel.IsAdmin,
+            doors.Sessions.Refusals, _logger);
         _kestrel.Sessions = doors.Sessions;
         _kestrel.ServeRedis(doors.Redis);
         _kestrel.Redis.OpenSentinel(_health.WantsClientsAsync, doors.Sessions.Refusals, _logger);

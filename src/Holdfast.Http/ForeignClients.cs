@@ -1,0 +1,24 @@
+using Holdfast.Limiting;
+
+namespace Holdfast.Http;
+
+/// <summary>Answers the HTTP clients of other session stores, and tells the operator of them.</summary>
+internal static class ForeignClients
+{
+    /// <summary>Returns null for a request of any other client. Call this only for a path that Holdfast does not have.</summary>
+    public static Refusal? Recognize(HttpRequest request) =>
+        request
+            .Headers.Select(header => ForeignProtocols.FindHttp($"{header.Key}: {header.Value}"))
+            .FirstOrDefault(found => found is not null);
+
+    public static Task RefuseAsync(HttpContext context, Refusal refusal, Refusals refusals)
+    {
+        refusals.Report(refusal, Refusals.NameOf(context.Connection.RemoteIpAddress));
+
+        // The clients of Upstash show the field "error", and those of DynamoDB the field "message". The text needs no escapes.
+        var text = $"Holdfast refuses this request: {refusal.Cause}. {refusal.Remedy}";
+        context.Response.StatusCode = StatusCodes.Status404NotFound;
+        context.Response.ContentType = ProblemDetails.Json;
+        return context.Response.WriteAsync($$"""{"error": "{{text}}", "message": "{{text}}"}""", context.RequestAborted);
+    }
+}
