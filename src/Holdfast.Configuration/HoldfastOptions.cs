@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Access;
 using Holdfast.Cql;
 using Holdfast.Embedded;
 using Holdfast.Postgres;
@@ -37,6 +38,9 @@ internal sealed class HoldfastOptions
     /// <summary>Null to let everybody use the sessions.</summary>
     public string? AccessFile;
 
+    /// <summary>Not a setting: the users of a <c>redis.conf</c>. Null if <c>redis.password</c> says all.</summary>
+    public RedisUsers? Users;
+
     /// <summary>Null to store no keys.</summary>
     public string? ListingKeyFile;
 
@@ -55,13 +59,14 @@ internal sealed class HoldfastOptions
     /// <summary>Not a setting: the result of <see cref="ForeignPasswords.FindWarning"/>, for the status.</summary>
     public string? ForeignPasswordWarning;
 
-    public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null;
+    public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null || Users is { Anonymous: null };
 
     public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys);
 
     public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null)
     {
         PasswordPath = Secrets.GetValueOrDefault("redis.password")?.Path,
+        Users = Users,
     };
 
     /// <summary>Returns what reads the current value of a password; null unless it comes from a file.</summary>

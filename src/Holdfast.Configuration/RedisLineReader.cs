@@ -102,9 +102,9 @@ internal sealed partial class RedisLineReader
     private static bool CanBeJoined(string first, string second) =>
         (first.Trim(RedisWords.Blanks), second.Trim(RedisWords.Blanks)) is ("", _) or (_, "") or (['#', ..], ['#', ..]);
 
-    /// <summary>The lines that another file can replace. Those of <c>rename-command</c> add up instead.</summary>
+    /// <summary>The lines that another file can replace. Those of <c>rename-command</c> and <c>user</c> add up instead.</summary>
     private static List<RedisLine> LastOfEachName(IEnumerable<RedisLine> lines) =>
-        [.. lines.Where(line => line.Name != "rename-command").Reverse().DistinctBy(line => line.Name)];
+        [.. lines.Where(line => line.Name is not ("rename-command" or "user")).Reverse().DistinctBy(line => line.Name)];
 
     private void AddFlags(string[] arguments, int next)
     {

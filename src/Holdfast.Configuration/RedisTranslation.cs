@@ -7,26 +7,10 @@ internal sealed class RedisTranslation
 {
     private static readonly SettingSource s_default = SettingSource.Default with { Place = "default of --redis-server" };
 
-    /// <summary>Sites turn these off. Holdfast lacks them, and its CONFIG can change nothing but the key events.</summary>
-    private static readonly string[] s_harmlessCommands =
-    [
-        "BGREWRITEAOF",
-        "CONFIG",
-        "DEBUG",
-        "MIGRATE",
-        "MODULE",
-        "MONITOR",
-        "PSYNC",
-        "REPLICAOF",
-        "SAVE",
-        "SHUTDOWN",
-        "SLAVEOF",
-        "SYNC",
-    ];
-
     private readonly Dictionary<string, RedisLine> _last = [];
     private readonly List<string> _unneeded = [];
     private readonly RedisLineReader _read;
+    private readonly RedisAccess _access;
     private bool _isProtected;
 
     /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
@@ -34,17 +18,11 @@ internal sealed class RedisTranslation
     {
         (Errors, Warnings, _read, _isProtected) = ([.. read.Errors], [.. read.Warnings], read, !isContainer);
         read.Lines.ForEach(line => _last[line.Name] = line);
-        foreach (var line in read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line))
-        {
-            try
-            {
-                Translate(line);
-            }
-            catch (FormatException refusal)
-            {
-                Errors.Add($"{line}: {refusal.Message}");
-            }
-        }
+        var password = _last.GetValueOrDefault("requirepass")?.Values is [[_, ..] text] ? text : null;
+        _access = new(password, hasAllChannelsAtFirst: Has("acl-pubsub-default", "allchannels"));
+        TranslateAll(read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line));
+        Settings.RemoveAll(setting => setting.Path == "redis.password" && _access.ReplacesRequirePass);
+        Settings.AddRange(_access.ListSettings());
 
         if (_unneeded.Count > 0)
         {
@@ -76,6 +54,11 @@ internal sealed class RedisTranslation
         if (WorkingFolder is not null)
         {
             SetDefault("storage.embedded.path", () => options.Storage.Embedded.Path = WorkingFolder);
+        }
+
+        if (_access.Apply(options) is { } error && Errors.Count == 0)
+        {
+            Errors.Add(error);
         }
 
         if (_isProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
@@ -140,6 +123,21 @@ internal sealed class RedisTranslation
 
     private bool Has(string name, string value) => _last.TryGetValue(name, out var line) && line.Is(value);
 
+    private void TranslateAll(IEnumerable<RedisLine> lines)
+    {
+        foreach (var line in lines)
+        {
+            try
+            {
+                Translate(line);
+            }
+            catch (FormatException refusal)
+            {
+                Errors.Add($"{line}: {refusal.Message}");
+            }
+        }
+    }
+
     private void Translate(RedisLine line)
     {
         if (FindRemedy(line) is { } remedy)
@@ -152,6 +150,18 @@ internal sealed class RedisTranslation
             Settings.AddRange(settings.Select(setting => ($"{line}", setting.Path, setting.Text)));
             Warnings.AddRange(settings.Select(FindSurprise).OfType<string>().Select(surprise => $"{line}: {surprise}"));
         }
+        else if (line.Name == "user")
+        {
+            _access.AddUser(line);
+        }
+        else if (line.Name == "aclfile")
+        {
+            TranslateAll(line.Is("") ? [] : RedisAccess.ReadUserFile(RedisPaths.Combine(_read.Folder, line.Value)));
+        }
+        else if (line.Name == "rename-command")
+        {
+            _access.Rename(line);
+        }
         else if (line.Name == "protected-mode")
         {
             _isProtected = line.IsYes;
@@ -160,7 +170,7 @@ internal sealed class RedisTranslation
         {
             Warnings.Add($"{line}: Holdfast evicts no key, so a cache without TTLs fills the disk: keep caches in Redis");
         }
-        else if (line.Name == "rename-command" || RedisTuning.Contains(line.Name))
+        else if (RedisTuning.Contains(line.Name))
         {
             _unneeded.Add(line.Name);
         }
@@ -178,17 +188,9 @@ internal sealed class RedisTranslation
                 "it has no replicas. Let several instances share one PostgreSQL",
             "min-replicas-to-write" or "min-slaves-to-write" when !line.Is("0") => "use PostgreSQL with a synchronous standby",
             "cluster-enabled" when line.IsYes => RedisDirectives.AdviceFor(line.Name),
-            "aclfile" when !line.Is("") => RedisDirectives.AdviceFor(line.Name),
-            "user" when !IsDefaultUser(line) => RedisDirectives.AdviceFor(line.Name),
-            "user" when _last.ContainsKey("requirepass") && !Has("requirepass", "") =>
-                "its 'nopass' makes Redis ignore requirepass. Remove this line to require the password, or remove requirepass",
             "sentinel" => RedisDirectives.AdviceFor(line.Name),
             "daemonize" when line.IsYes => "it stays in the foreground. Write 'daemonize no'",
             "loadmodule" => "it has no modules. Keep Redis for the data of that module",
-            "rename-command"
-                when line.Values is not [var command, ""]
-                    || !(IsFlush(command) || s_harmlessCommands.Contains(command.ToUpperInvariant())) =>
-                "commands keep their names. Limit the rights of a client with access.file",
             "tls-port" when NeedsClientCertificate && !_last.ContainsKey("tls-ca-cert-file") =>
                 "client certificates need tls-ca-cert-file. Set that, or 'tls-auth-clients no'",
             "tls-port" when NeedsClientCertificate && !Has("port", "0") =>
@@ -199,13 +201,6 @@ internal sealed class RedisTranslation
             "tls-auth-clients-user" when HasTls && !line.Is("off") => RedisDirectives.AdviceFor("user"),
             _ => null,
         };
-
-    /// <summary>CONFIG REWRITE writes this line on a server without users.</summary>
-    private static bool IsDefaultUser(RedisLine user) =>
-        user.Values is ["default", ..]
-        && (user.Is("default on nopass ~* &* +@all") || user.Is("default on nopass sanitize-payload ~* &* +@all"));
-
-    private static bool IsFlush(string command) => command.ToUpperInvariant() is "FLUSHDB" or "FLUSHALL";
 
     /// <summary>Returns null if Holdfast has no matching setting. Returns an empty list if the line needs no change of a setting.</summary>
     private (string Path, string Text)[]? SettingsOf(RedisLine line) =>
@@ -235,15 +230,13 @@ internal sealed class RedisTranslation
                     }
                 ),
             ],
-            "rename-command" when IsFlush(line.Values[0]) => [("redis.allow_flush", "false")],
             "tls-port" => HasTls ? [("redis.tls_port", line.Value)] : [],
             "tls-cert-file" => HasTls ? [("tls.cert", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-key-file" => HasTls ? [("tls.key", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
             "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
-            "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "aclfile" or "user" or "daemonize" =>
-            [],
+            "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "acl-pubsub-default" or "daemonize" => [],
             _ => null,
         };
 }

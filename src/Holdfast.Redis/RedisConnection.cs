@@ -62,7 +62,12 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
     /// <param name="access">Null to let everybody do everything.</param>
     /// <param name="early">As <see cref="EarlyConnection"/> has left it.</param>
-    public static async Task ServeAsync(Dispatcher dispatcher, AccessControl? access, ClientConnection connection, Handshake early)
+    public static async Task ServeAsync(
+        Dispatcher dispatcher,
+        AccessControl? access,
+        ClientConnection connection,
+        Handshake early
+    )
     {
         using RedisConnection served = new(dispatcher, access, connection);
         served.Client.Database = early.Database;
@@ -87,7 +92,13 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
 
         if (_next is null && Client.Dialect.Admits(arguments, ref arrival))
         {
-            _next = new(arguments, Client, _dispatcher.Server) { ArrivedAt = arrival.Latest, Uncertainty = arrival.Uncertainty };
+            var (command, isHidden) = _dispatcher.Server.Names.Resolve(arguments, isFromProxy: FailsOver);
+            _next = new(command, Client, _dispatcher.Server)
+            {
+                ArrivedAt = arrival.Latest,
+                Uncertainty = arrival.Uncertainty,
+                IsHidden = isHidden,
+            };
         }
 
         if (_next is not null && !_pipeline.MustRunBefore(_next))

@@ -1,10 +1,9 @@
 using System.Net;
-using Holdfast.Configuration;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Access;
 
-/// <summary>Finds the caller of each request, by <c>access.file</c>, <c>redis.password</c> and <c>tls.client_ca</c>.</summary>
+/// <summary>Finds the caller of each request, by <c>access.file</c>, <c>redis.password</c>, <c>tls.client_ca</c> and the users of a <c>redis.conf</c>.</summary>
 internal sealed class AccessControl
 {
     private const int MaxLoggedErrors = 5;
@@ -14,6 +13,7 @@ internal sealed class AccessControl
     private readonly string? _path;
     private readonly bool _needsCertificate;
     private readonly Passwords? _passwords;
+    private readonly RedisUsers? _users;
     private readonly Guesses _guesses = new();
     private readonly Guesses _callerGuesses = new();
     private readonly TimeProvider _time;
@@ -24,6 +24,7 @@ internal sealed class AccessControl
     {
         (_path, _needsCertificate, _time, _started) = (options.File, options.NeedsCertificate, time, time.GetTimestamp());
         _passwords = options.Password is { } text ? new(text, options.PasswordPath is not null, time) : null;
+        _users = options.Users;
         if (_path is { } path)
         {
             _list = AccessFile.Read(path, out var errors) ?? throw new IOException(string.Join(Environment.NewLine, errors));
@@ -31,15 +32,15 @@ internal sealed class AccessControl
     }
 
     /// <summary>Whether callers can have tokens. The password counts as one.</summary>
-    public bool HasTokens => _list is not null || _passwords is not null;
+    public bool HasTokens => _list is not null || _passwords is not null || _users is not null;
 
     /// <summary>True if the access file is the only way to log in, and has only comments.</summary>
-    public bool AdmitsNobody => _list is { Count: 0 } && _passwords is null;
+    public bool AdmitsNobody => _list is { Count: 0 } && _passwords is null && _users is null;
 
     /// <summary>Returns null if the configuration restricts nobody.</summary>
     /// <exception cref="IOException">The access file has errors.</exception>
     public static AccessControl? Create(AccessOptions options, TimeProvider time) =>
-        options is { File: null, Password: null, NeedsCertificate: false } ? null : new(options, time);
+        options is { File: null, Password: null, Users: null, NeedsCertificate: false } ? null : new(options, time);
 
     /// <summary>Takes the passwords of a configuration that was read again. A mistake in that must not open the server, or close it.</summary>
     /// <param name="access">Null if nobody is restricted.</param>
@@ -107,7 +108,7 @@ internal sealed class AccessControl
             return hash;
         }
 
-        if (Lacks(certificate) || (_passwords is null && _list is not { HasPasswords: true }))
+        if (Lacks(certificate) || (_passwords is null && _users is null && _list is not { HasPasswords: true }))
         {
             return null;
         }
@@ -127,9 +128,9 @@ internal sealed class AccessControl
     public Caller? Find(string? token, string? certificate) => Lacks(certificate) ? null
         : Passwords.HasIssued(token) ? Passwords.Holder
         : !HasTokens ? s_anyCertificate
-        : (token ?? certificate) is { } credential ? _list?.Find(credential) : null;
+        : _users?.Find(token) ?? ((token ?? certificate) is { } credential ? _list?.Find(credential) : null);
 
-    public bool HasCaller(string name) => _list?.HasCaller(name) is true;
+    public bool HasCaller(string name) => _list?.HasCaller(name) is true || _users?.Has(name) is true;
 
     /// <summary>Logs who can use the sessions.</summary>
     /// <param name="access">Null if nobody is restricted.</param>
@@ -145,17 +146,18 @@ internal sealed class AccessControl
             logger.PasswordGiven();
         }
 
-        if (access?.HasTokens is not true)
+        if (access?.HasTokens is not true || access._users?.Anonymous is not null)
         {
-            var reached = string.Join(" or ", listeners) + (access is null ? "" : " with a certificate of tls.client_ca");
-            var isExposed = access is null && listeners.OfType<IPEndPoint>().Any(listener => !IPAddress.IsLoopback(listener.Address));
+            var needsCertificate = access is { _needsCertificate: true };
+            var reached = string.Join(" or ", listeners) + (needsCertificate ? " with a certificate of tls.client_ca" : "");
+            var isExposed = !needsCertificate && listeners.OfType<IPEndPoint>().Any(listener => !IPAddress.IsLoopback(listener.Address));
             logger.AccessOpen(isExposed ? LogLevel.Warning : LogLevel.Information, reached);
         }
     }
 
     /// <summary>The user name matters only if callers share a password. HTTP clients and proxies of 0.4.0 send no user name.</summary>
     private string? LogInWithPassword(string hash, LoginAttempt attempt) =>
-        _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
+        _users?.LogIn(hash, attempt.User) ?? _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
 
     /// <summary>The password of a caller with few rights must not let its address guess <c>redis.password</c> faster.</summary>
     private TimeSpan NoteGuess(IPAddress? client, string? credential)

@@ -21,6 +21,9 @@ internal enum Rights
 /// <param name="Prefixes">The starts of these keys; an empty one stands for all keys.</param>
 internal sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> Prefixes)
 {
+    /// <summary>Null if it may send every command for which it has the rights.</summary>
+    public CommandRules? Commands { get; init; }
+
     /// <summary>Returns those of the needed rights that the caller does not have for a key.</summary>
     public Rights FindMissing(Rights needed, ReadOnlySpan<byte> key)
     {

@@ -48,6 +48,9 @@ internal sealed class RedisOptions
 
     public bool AllowsFlush = true;
 
+    /// <summary>Not a setting: the name that a <c>redis.conf</c> gives a command, by its own name in capitals. Empty turns it off.</summary>
+    public Dictionary<string, string> RenamedCommands = [];
+
     /// <summary>The letters of <c>notify-keyspace-events</c>; null for none.</summary>
     public string? NotifyKeyspaceEvents;
 

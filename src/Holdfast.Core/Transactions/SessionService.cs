@@ -53,6 +53,9 @@ internal sealed class SessionService(
     /// <summary>Whether clients may flush a database. The operator always may.</summary>
     public bool AllowsFlush { get; } = options.Redis.AllowsFlush;
 
+    /// <inheritdoc cref="RedisOptions.RenamedCommands"/>
+    public IReadOnlyDictionary<string, string> RenamedCommands { get; } = options.Redis.RenamedCommands;
+
     /// <summary><c>redis.idle_timeout</c>, for clients that ask for it.</summary>
     public TimeSpan IdleTimeout { get; } = options.Redis.IdleTimeout;
 

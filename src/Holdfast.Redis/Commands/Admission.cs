@@ -32,6 +32,11 @@ internal static class Admission
         }
 
         var command = call.Command ?? throw Topologies.NoSentinel(call) ?? UnknownCommands.ErrorFor(call.Arguments);
+        if (call.IsHidden)
+        {
+            throw CommandNames.ErrorFor(command);
+        }
+
         if (!command.Takes(call.Arguments.Count))
         {
             throw Errors.WrongArity(command);
@@ -51,6 +56,7 @@ internal static class Admission
         var operation = command.OperationOf?.Invoke(call.Arguments) ?? command.Operation;
         if (caller is not null)
         {
+            CheckCommandRules(call, caller, command);
             CheckRights(call, caller, operation | command.NeedsRightsOf);
         }
 
@@ -67,6 +73,21 @@ internal static class Admission
 
         CheckNeeds(call, command);
         return operation;
+    }
+
+    /// <summary>As in Redis, no rule forbids the commands of a login.</summary>
+    private static void CheckCommandRules(Call call, Caller caller, Command command)
+    {
+        if (caller.Commands is not { } rules || command.Has(Traits.BeforeLogin))
+        {
+            return;
+        }
+
+        var firstArgument = call.Arguments.Count > 1 ? call.Arguments.WordAt(1) : null;
+        if (ExportCommands.Include(command) || !rules.Allows(command.Name, firstArgument, command.Subcommands is not null))
+        {
+            throw Probes.Quieten(Errors.ForbiddenCommand(caller, command), call.Arguments);
+        }
     }
 
     private static void CheckRights(Call call, Caller caller, Operation operation)

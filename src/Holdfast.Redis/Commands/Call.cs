@@ -45,6 +45,9 @@ internal sealed class Call
     /// <summary>It is set before the method of the command runs. A command about subscriptions has none outside MULTI.</summary>
     public Transaction Transaction { get; set; } = null!;
 
+    /// <summary>Whether its client has used a name that <c>rename-command</c> has taken away.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>Whether a script has called it.</summary>
     public bool IsInScript { get; private init; }
 

@@ -24,6 +24,9 @@ internal static class ExportCommands
         new("EXPORTPAGES", 3, Keys.None, Operation.Read | Operation.List, ExportPagesAsync, Traits.NotInScripts),
     ];
 
+    /// <summary>No <c>redis.conf</c> can name these commands, so they must not get around its rules.</summary>
+    public static bool Include(Command command) => command.Operation == (Operation.Read | Operation.List);
+
     /// <summary>Answers the next cursor, the names, and the number of entries that were passed over because their keys are not stored.</summary>
     /// <remarks>Without listing, the names are null, and all entries are passed over.</remarks>
     private static async ValueTask<Reply> ExportKeysAsync(Call call)

@@ -30,6 +30,8 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CommandMetrics Metrics => metrics;
 
+    public CommandNames Names { get; } = new(sessions.RenamedCommands);
+
     public CommandRate Rate { get; } = new();
 
     public ConnectedClients Clients { get; } = new();

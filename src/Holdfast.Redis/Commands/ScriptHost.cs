@@ -39,10 +39,12 @@ internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost
 
     public LuaValue Call(ReadOnlyMemory<byte>[] command, ScriptRun run)
     {
-        Arguments arguments = new(command);
+        var (arguments, isHidden) = call.Server.Names.Resolve(new(command), isFromProxy: false);
         call.Client.IsResp3 = run.IsResp3;
         var before = run.Meter.AllocatedBytes;
-        var reply = run.Meter.Wait(call.RunNestedAsync(arguments, (row, operation) => Admit(row, operation, arguments)));
+        var reply = run.Meter.Wait(
+            call.RunNestedAsync(arguments, (row, operation) => Admit(row, operation, arguments, isHidden))
+        );
         run.Meter.Forgive(run.Meter.AllocatedBytes - before); // the transaction counts what a command keeps
         return LuaReplies.ToLua(reply.Kind == ReplyKind.Error ? Reword(reply, arguments) : reply, run);
     }
@@ -69,8 +71,13 @@ internal sealed class ScriptHost(Call call, bool isReadOnly) : IScriptHost
             true => error,
         };
 
-    private void Admit(Command command, Operation operation, Arguments arguments)
+    private void Admit(Command command, Operation operation, Arguments arguments, bool isHidden)
     {
+        if (isHidden)
+        {
+            throw CommandNames.ErrorFor(command);
+        }
+
         if (command.Has(Traits.NotInScripts))
         {
             throw new CommandException("ERR This Redis command is not allowed from script");

@@ -67,14 +67,15 @@ internal static class Errors
     public static CommandException Malformed(string problem, Refusal? foreignProtocol = null) =>
         new(
             $"ERR Protocol error: {problem}",
-            refusal: foreignProtocol ?? new(
-                RefusalKind.UnknownCommand,
-                "it is not the Redis protocol",
-                "Check the client's port, and whether it uses TLS."
-            )
-            {
-                IsOnlyWarning = true,
-            }
+            refusal: foreignProtocol
+                ?? new(
+                    RefusalKind.UnknownCommand,
+                    "it is not the Redis protocol",
+                    "Check the client's port, and whether it uses TLS."
+                )
+                {
+                    IsOnlyWarning = true,
+                }
         );
 
     /// <summary>The same failure with the text of its reply.</summary>
@@ -86,6 +87,20 @@ internal static class Errors
             $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this session",
             Outcome.Forbidden,
             Refusal.Forbidden(caller, missing)
+        );
+
+    /// <summary>Libraries try commands without keys, such as CONFIG and INFO, and work without them. Those are no refusals.</summary>
+    public static CommandException ForbiddenCommand(Caller caller, CommandSpec command) =>
+        new(
+            $"NOPERM this user has no permissions to run the '{command.Name.ToLowerInvariant()}' command",
+            Outcome.Forbidden,
+            command.Operation == Operation.None
+                ? null
+                : new(
+                    RefusalKind.Right,
+                    $"the user {caller.Name} may not send {command.Name}",
+                    "Check its line in the configuration of Redis."
+                )
         );
 
     /// <summary>Not LOADING: clients would repeat the write, and so undo the logout.</summary>

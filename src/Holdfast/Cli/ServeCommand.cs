@@ -178,7 +178,7 @@ internal static class ServeCommand
 
     /// <summary>What stands for the credential in an example. Null if clients need none.</summary>
     private static string? TokenPlaceholder(HoldfastOptions options) =>
-        options.AccessFile is not null ? "TOKEN" : options.Redis.Password is not null ? Password : null;
+        options.AccessFile is not null ? "TOKEN" : options.Redis.Password is not null || options.Users is { Anonymous: null } ? Password : null;
 
     private static string Trimmed(Uri address) => address.GetLeftPart(UriPartial.Authority);
 }

@@ -134,7 +134,7 @@ public sealed class RedisConfigurationComparisonTests
     private static async Task<string?> FindDifferenceAsync(RedisSocket redis, HoldfastOptions options)
     {
         var isOpen = await redis.AskAsync("PING") == "+PONG\r\n";
-        if (isOpen != options.Redis.Password is null)
+        if (isOpen == options.RequiresLogin)
         {
             return isOpen ? "only Holdfast needs a password" : "only Redis needs a password";
         }

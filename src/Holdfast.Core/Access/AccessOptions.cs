@@ -1,4 +1,4 @@
-namespace Holdfast.Configuration;
+namespace Holdfast.Access;
 
 /// <summary>The settings that decide who may use the sessions.</summary>
 /// <param name="File"><c>access.file</c>; null for none.</param>
@@ -8,6 +8,9 @@ internal readonly record struct AccessOptions(string? File, string? Password, bo
 {
     /// <summary>The file whose text <see cref="Password"/> is; null if the setting gives the password itself.</summary>
     public string? PasswordPath { get; init; }
+
+    /// <summary>The users of a <c>redis.conf</c>; null for none.</summary>
+    public RedisUsers? Users { get; init; }
 
     public override string ToString() => nameof(AccessOptions); // without the password
 }
