@@ -51,6 +51,7 @@ internal sealed class RedisTranslation
         SetDefault("shutdown.drain", () => options.Shutdown.Drain = TimeSpan.Zero); // no balancer asks /readyz
         SetDefault("redis.listen_port", () => redis.ListenPort = Has("port", "0") ? null : RedisOptions.UsualPort);
         SetDefault("redis.listen_address", () => redis.ListenAddress = "::");
+        options.Storage.Embedded.ListsByDefault = true;
         if (WorkingFolder is not null)
         {
             SetDefault("storage.embedded.path", () => options.Storage.Embedded.Path = WorkingFolder);

@@ -13,7 +13,7 @@ namespace Holdfast.Embedded;
 /// </summary>
 /// <remarks>
 /// Layout: <c>LOCK</c>, <c>FORMAT</c> (one line, written last when a store is created), <c>CREATING</c> (only during the creation),
-/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>journal/</c>, <c>sessions/</c> (RocksDB).
+/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>LISTING</c> (only in some stores), <c>journal/</c>, <c>sessions/</c> (RocksDB).
 /// In format 1, the database is in <c>db/</c> and its keys and values are readable. A
 /// store is never created in a folder with other files.
 /// </remarks>
@@ -54,14 +54,19 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <inheritdoc cref="Sessions.StoreState.RepairedCollections"/>
     public HashSet<long>? RepairedCollections { get; private set; }
 
+    /// <summary>The bytes of its <see cref="OwnSecret"/>; empty without one.</summary>
+    public byte[] Secret { get; private set; } = [];
+
     public string Database => DatabaseOf(FormatFile.Encrypted);
 
     private string Creating => System.IO.Path.Combine(Path, CreatingName);
 
     /// <summary>Checks, locks and opens or creates.</summary>
     /// <param name="history">For <see cref="ExpiryClock.History"/>. A compaction can begin while the database opens.</param>
+    /// <param name="createsSecret">Whether a new store gets an <see cref="OwnSecret"/>.</param>
     /// <exception cref="StoreOpenException">The folder cannot be used; nothing in it was changed.</exception>
-    public static (DataDirectory Folder, RocksDatabase Database) Open(string path, TimeProvider time, ILogger logger, TimeSpan history = default)
+    public static (DataDirectory Folder, RocksDatabase Database) Open(
+        string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false)
     {
         string full = System.IO.Path.GetFullPath(path);
         DataDirectory? folder = null;
@@ -71,7 +76,8 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             folder = Lock(full, RefuseForeign, time, logger);
             folder.Clock.History = history;
             folder.Restrict();
-            database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create();
+            database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create(createsSecret);
+            folder.Secret = OwnSecret.Read(full);
             folder.Finish();
             folder.ReadOwnEntries(database);
             return (folder, database);
@@ -188,10 +194,15 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         }
     }
 
-    private RocksDatabase Create()
+    private RocksDatabase Create(bool withSecret)
     {
         Remove(Database); // CREATING stands beside it: nothing was ever acknowledged from it
         AtomicFile.Write(Creating, "a store is being made here\n"u8);
+        if (withSecret)
+        {
+            OwnSecret.Create(Path);
+        }
+
         Clock.Trust();
         try
         {

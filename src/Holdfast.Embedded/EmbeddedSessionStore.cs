@@ -45,7 +45,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         RenewalTable renewals = new(options.RenewalBytes);
         RecentWrites recent = folder.Journal.Recent;
         DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
-        IdSeal? ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
+        (ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> previous) = OwnSecret.Choose(options, folder.Secret);
+        IdSeal? ids = secret.IsEmpty ? null : new IdSeal(secret, previous);
         _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger) { Ids = ids };
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
         KeyListing listing = new(_current, recent, renewals, ids, time);
@@ -110,7 +111,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public static EmbeddedSessionStore Open(
         EmbeddedStoreOptions options, TimeProvider timeProvider, ILogger<EmbeddedSessionStore> logger, IMeterFactory? meters = null)
     {
-        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(options.Path, timeProvider, logger, options.History);
+        (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(
+            options.Path, timeProvider, logger, options.History, createsSecret: options.ListsByDefault && options.ListingSecret.IsEmpty);
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);

@@ -48,6 +48,9 @@ public sealed class EmbeddedStoreOptions
     /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
     internal TimeSpan History { get; set; }
 
+    /// <summary>Whether a new store without a <see cref="ListingSecret"/> gets an <see cref="Files.OwnSecret"/>.</summary>
+    internal bool ListsByDefault { get; set; }
+
     /// <summary>The secret that <see cref="ListingSecret"/> replaces; empty for none.</summary>
     internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
 }

@@ -15,6 +15,15 @@ internal static class ListingSecret
     private const int LeastBytes = 32;
     private const int MostBytes = 1024 * 1024;
 
+    /// <summary>What a secret in the data folder means, for the start and the status.</summary>
+    /// <param name="isReplaced">Whether <c>listing.key_file</c> names another one.</param>
+    public static string DescribeOwn(string file, bool isReplaced) =>
+        isReplaced
+            ? $"The earlier secret for listing, {file}, still lies beside the data. "
+                + $"Delete it when the status says that no key needs {PreviousSetting}, or at once if {Setting} is a copy of it."
+            : $"The secret for listing is {file}, so whoever has this folder can read the sessions, as with Redis. "
+                + $"Backups leave it out. To move it, set {Setting} to a new secret elsewhere.";
+
     /// <summary>Writes a new secret as text, so that it survives any store for secrets. It replaces no file.</summary>
     public static void Create(string path)
     {

@@ -11,6 +11,8 @@ internal sealed class DataFolder(string path) : IDataFolder
 
     public string SocketNote => Path.GetFullPath(Path.Combine(path, "SOCKET"));
 
+    public string? OwnSecret => Holdfast.Embedded.Files.OwnSecret.PathIn(Folder) is var file && File.Exists(file) ? file : null;
+
     public void NoteSocket(string? socket)
     {
         // A note that is right stays, because the disk may be full.

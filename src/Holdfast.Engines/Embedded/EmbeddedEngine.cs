@@ -93,6 +93,12 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             status = status with { Warnings = [.. status.Warnings, new(problem, LosesWrites: false)] };
         }
 
+        if (new DataFolder(options.Path).OwnSecret is { } secret)
+        {
+            var text = ListingSecret.DescribeOwn(secret, isReplaced: listingKeyFile is not null);
+            status = status with { Warnings = [.. status.Warnings, new(text, LosesWrites: false)] };
+        }
+
         if (status.Health == StatusHealth.Unavailable)
         {
             return status;

@@ -12,6 +12,9 @@ internal interface IDataFolder
     /// <summary>The file with the note, for messages.</summary>
     string SocketNote { get; }
 
+    /// <summary>The file in the folder that has a secret for listing; null if there is none.</summary>
+    string? OwnSecret { get; }
+
     /// <summary>The store must be open.</summary>
     /// <param name="socket">Null if the server has none.</param>
     /// <exception cref="IOException">The note cannot be written.</exception>

@@ -87,6 +87,8 @@ internal static class ListingOption
         options.ListingKeyFile switch
         {
             _ when !options.Redis.HasListener || !CanList(engine) => null,
+            null when engine.Capabilities.DataFolder?.OwnSecret is { } own =>
+                $"on. {ListingSecret.DescribeOwn(own, isReplaced: false)}",
             null when isContainer =>
                 $"off: for SCAN and KEYS, set HOLDFAST__LISTING__KEY_FILE={ImageFolder}/listing.key, and mount a volume at {ImageFolder}",
             null => "off: add --listing if your application sends SCAN or KEYS, as to end all sessions or to clear a cache",
