@@ -110,6 +110,11 @@ internal static class ConfigurationRules
             yield return (["redis.socket", "tls.client_ca"], "tls.client_ca demands a certificate, but a Unix socket has no TLS: remove one of them");
         }
 
+        if (options.Storage.Embedded.MaxBytes is > 0 and < 64 << 20)
+        {
+            yield return (["storage.embedded.max_bytes"], "must be at least 64MiB, because the journal and the reserve need room too; or 0 for no bound");
+        }
+
         if (options.Backup is { At: not null, Interval.Ticks: var ticks } && ticks % TimeSpan.TicksPerDay != 0 && TimeSpan.TicksPerDay % ticks != 0)
         {
             yield return (["backup.interval", "backup.at"], "with backup.at, the interval must be whole days or divide a day, such as 7d or 6h");

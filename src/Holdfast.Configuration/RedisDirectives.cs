@@ -19,7 +19,7 @@ internal static partial class RedisDirectives
         ("appendonly appendfsync", "each write is on the disk before its reply, unless you set storage.embedded.durability"),
         (
             "maxmemory maxmemory-policy",
-            "sessions are on the disk, and none is evicted; redis.default_ttl ends strings without a TTL"
+            "sessions are on the disk, and none is evicted; storage.embedded.max_bytes bounds them, and redis.default_ttl ends strings without a TTL"
         ),
         ("notify-keyspace-events", "set redis.notify_keyspace_events; Holdfast sends the events del and expired"),
         ("rename-command", "commands keep their names; to turn FLUSHDB and FLUSHALL off, set redis.allow_flush to false"),

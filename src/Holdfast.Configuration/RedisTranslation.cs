@@ -68,6 +68,17 @@ internal sealed class RedisTranslation
             Warnings.Add("protected-mode: only clients on loopback are served: set requirepass to serve the others");
         }
 
+        if (
+            _last.TryGetValue("maxmemory", out var limit)
+            && !limit.Is("0")
+            && options.Storage is { Engine: StorageEngine.Embedded, Embedded.MaxBytes: 0 }
+        )
+        {
+            Warnings.Add(
+                $"{limit}: bounds nothing, because sessions are on the disk: set storage.embedded.max_bytes, as with HOLDFAST__STORAGE__EMBEDDED__MAX_BYTES=1GiB"
+            );
+        }
+
         if (Has("requirepass", "") && !options.RequiresLogin)
         {
             Warnings.Add("requirepass: is empty, so no client needs a password: check the variable that should fill it");
@@ -237,7 +248,8 @@ internal sealed class RedisTranslation
             "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
             "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
-            "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "acl-pubsub-default" or "daemonize" => [],
+            "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "acl-pubsub-default" or "daemonize" =>
+                [],
             _ => null,
         };
 }

@@ -19,7 +19,8 @@ namespace Holdfast.Embedded;
 /// </remarks>
 /// <param name="path">The absolute path.</param>
 /// <param name="held">The open file <c>LOCK</c>.</param>
-internal sealed class DataDirectory(string path, FileStream held, TimeProvider time, ILogger logger) : IDisposable
+/// <param name="bound">The <see cref="StoreBound"/>.</param>
+internal sealed class DataDirectory(string path, FileStream held, TimeProvider time, ILogger logger, long bound) : IDisposable
 {
     public const string DatabaseName = "sessions";
     public const string JournalName = "journal";
@@ -33,13 +34,15 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     public string Path => path;
 
+    public long Bound => bound;
+
     /// <summary>Only a folder that was opened has one.</summary>
     public Journal Journal => Opener.Journal!;
 
     public DatabaseOpener Opener => field ??= new(this, logger);
 
     /// <summary>Disk space that is kept for deletes.</summary>
-    public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.GenerationBytes(path)); // two merges of the whole journal
+    public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.GenerationBytes(path, bound)); // two merges of the whole journal
 
     public ExpiryClock Clock { get; } = new(path, time);
 
@@ -66,14 +69,14 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <param name="createsSecret">Whether a new store gets an <see cref="OwnSecret"/>.</param>
     /// <exception cref="StoreOpenException">The folder cannot be used; nothing in it was changed.</exception>
     public static (DataDirectory Folder, RocksDatabase Database) Open(
-        string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false)
+        string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false, long bound = StoreBound.None)
     {
         string full = System.IO.Path.GetFullPath(path);
         DataDirectory? folder = null;
         RocksDatabase? database = null;
         try
         {
-            folder = Lock(full, RefuseForeign, time, logger);
+            folder = Lock(full, RefuseForeign, time, logger, bound);
             folder.Clock.History = history;
             folder.Restrict();
             database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create(createsSecret);
@@ -331,7 +334,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>
-    private static DataDirectory Lock(string path, Action<string> check, TimeProvider time, ILogger logger)
+    private static DataDirectory Lock(string path, Action<string> check, TimeProvider time, ILogger logger, long bound = StoreBound.None)
     {
         check(path);
         AtomicFile.MakePrivateFolder(path);
@@ -342,7 +345,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             held = Platform.Current.OpenPrivateFile(
                 file, new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None });
             check(path);
-            return new DataDirectory(path, held, time, logger);
+            return new DataDirectory(path, held, time, logger, bound);
         }
         catch (IOException error) when (held is null && Platform.Current.IsLockedByOther(error))
         {

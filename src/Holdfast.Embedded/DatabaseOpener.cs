@@ -15,7 +15,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 {
     private readonly JournalFolder _files = new(Path.Combine(folder.Path, DataDirectory.JournalName));
     private readonly long _generationBytes = Math.Min(
-        RocksDatabaseSettings.GenerationBytes(folder.Path),
+        RocksDatabaseSettings.GenerationBytes(folder.Path, folder.Bound),
         MemoryBudget.OfProcess.Fit(RocksDatabaseSettings.GenerationMaxBytes)
     );
 
@@ -27,11 +27,14 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     public RocksDatabase Create()
     {
         Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
-        return Prepare(RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true), database =>
-        {
-            OwnEntries.MarkAsNew(database);
-            Journal.Restart(database);
-        });
+        return Prepare(
+            RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true, bound: folder.Bound),
+            database =>
+            {
+                OwnEntries.MarkAsNew(database);
+                Journal.Restart(database);
+            }
+        );
     }
 
     /// <summary>Checks the files of an existing store, and reads its journal.</summary>
@@ -71,7 +74,13 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 
                 // A compaction that meets a damaged block makes RocksDB refuse writes, so none may run before the merge has ended.
                 return Prepare(
-                    RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: false, compact: false),
+                    RocksDatabase.Open(
+                        folder.Database,
+                        folder.Clock.DroppableMs,
+                        create: false,
+                        compact: false,
+                        bound: folder.Bound
+                    ),
                     RestartJournal
                 );
             }

@@ -61,14 +61,19 @@ internal static class DiskSpace
 /// Refuses new values before the disk is full, so that deletes, compaction and the log always have space. The caller measures the free
 /// space.
 /// </summary>
-internal sealed class DiskSpaceMonitor(long minFreeBytes)
+/// <param name="bound">Null for none.</param>
+internal sealed class DiskSpaceMonitor(long minFreeBytes, StoreBound? bound = null)
 {
     /// <summary>Time between two checks of the filesystem.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private TimeSpan _nextLook;
+    private bool _isDiskShort;
 
     public bool RefusesValues { get; private set; }
+
+    /// <summary>Whether values are refused for <c>storage.embedded.max_bytes</c>.</summary>
+    public bool IsAtBound { get; private set; }
 
     public bool IsDue(TimeSpan now) => now >= _nextLook;
 
@@ -79,9 +84,10 @@ internal sealed class DiskSpaceMonitor(long minFreeBytes)
     public bool Update(long freeBytes, TimeSpan now)
     {
         _nextLook = now + Interval;
-        long bound = RefusesValues ? minFreeBytes + (minFreeBytes / 16) : minFreeBytes;
+        _isDiskShort = freeBytes < (_isDiskShort ? minFreeBytes + (minFreeBytes / 16) : minFreeBytes);
+        IsAtBound = bound is not null && bound.FreeBytes < (IsAtBound ? bound.MaxBytes / 16 : 0);
         bool before = RefusesValues;
-        RefusesValues = freeBytes < bound;
+        RefusesValues = _isDiskShort || IsAtBound;
         return RefusesValues != before;
     }
 }

@@ -51,9 +51,11 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
         KeyListing listing = new(_current, recent, renewals, ids, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
-        _space = new DiskSpaceMonitor(options.MinFreeBytes);
+        StoreBound bound = new(folder.Path, folder.Bound, TableBytes);
+        _space = new DiskSpaceMonitor(options.MinFreeBytes, bound);
+        Room = new FreeSpace(folder.Path, options.MinFreeBytes, bound);
         _minFreeBytes = options.MinFreeBytes;
-        _metrics = new StoreMetrics(meters, () => FreeBytes, () => SizeBytes, Property);
+        _metrics = new StoreMetrics(meters, () => Room.ReadNearestLimit().FreeBytes, () => Room.ReadNearestLimit().SizeBytes, Property);
         DatabaseRecovery recovery = new(folder.Opener.Reopen, folder.Opener.OpenForReads, _metrics, () => FreeBytes, logger);
         if (folder.OutOfSpace is { } error)
         {
@@ -76,7 +78,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             KeyNames = new NameRewriter(_current, recent, ids, Enqueue),
             SealedExport = listing,
             ExpiredEntries = _expired,
-            FreeSpace = new FreeSpace(folder.Path, options.MinFreeBytes),
+            FreeSpace = Room,
         };
         CommitBatch batch = new(_current, recent, cache, renewals, ids, folder.Format);
         _commitThread = new CommitThread(
@@ -95,7 +97,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             _syncer.Start();
         }
 
-        HistoryRoom history = new(folder.Clock, () => FreeBytes - _minFreeBytes, () => Property("rocksdb.live-sst-files-size"), logger);
+        HistoryRoom history = new(folder.Clock, () => Room.BytesForValues, TableBytes, logger);
         SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
         _expiry = new ExpiryThread(folder.Clock, reclaimer, logger);
         _expiry.Start();
@@ -112,7 +114,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         EmbeddedStoreOptions options, TimeProvider timeProvider, ILogger<EmbeddedSessionStore> logger, IMeterFactory? meters = null)
     {
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(
-            options.Path, timeProvider, logger, options.History, createsSecret: options.ListsByDefault && options.ListingSecret.IsEmpty);
+            options.Path, timeProvider, logger, options.History, createsSecret: options.ListsByDefault && options.ListingSecret.IsEmpty,
+            bound: options.MaxBytes > 0 ? options.MaxBytes : StoreBound.None);
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);
@@ -183,7 +186,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        string? writeProblem = _commitThread.IsFailing ? "writes to the disk fail" : _space.RefusesValues ? "too little free space" : null;
+        string? writeProblem = _commitThread.IsFailing ? "writes to the disk fail"
+            : _space.IsAtBound ? StoreBound.Reached
+            : _space.RefusesValues ? "too little free space" : null;
         return new(_reader.FindProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
             : writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem));
     }
@@ -193,6 +198,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     /// <summary>Size of the filesystem of the data, without the space that is reserved for root.</summary>
     public long SizeBytes => DiskSpace.SizeBytes(_directory.Path);
+
+    internal FreeSpace Room { get; }
 
     /// <summary>When the backup was made from which this store was restored; null if it was not.</summary>
     internal DateTimeOffset? RestoredBackupTime { get; }
@@ -266,6 +273,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         using RocksDatabase? database = _current.TryAcquire();
         return database?.Property(name) ?? 0;
     }
+
+    private long TableBytes() => Property("rocksdb.live-sst-files-size");
 
     /// <summary>Continues on the thread pool, because a merge follows.</summary>
     /// <exception cref="IOException">The store takes no writes now.</exception>

@@ -28,6 +28,9 @@ public sealed class EmbeddedStoreOptions
     /// <summary>Below this much free space on the data's filesystem, writes are refused; reads and deletes go on.</summary>
     public long MinFreeBytes { get; set; } = 256L * 1024 * 1024;
 
+    /// <summary>At this size of the store, it acts as on a full disk. 0 for no bound.</summary>
+    public long MaxBytes { get; set; }
+
     /// <summary>Memory for values kept ready to be read.</summary>
     public long CacheBytes { get; set; } = 64L * 1024 * 1024;
 

@@ -31,9 +31,9 @@ internal sealed class StoreMetrics : IDisposable
             advice: new InstrumentAdvice<int> { HistogramBucketBoundaries = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024] });
         _failed = meter.CreateCounter<long>(
             "holdfast_embedded_log_failures", "{time}", "Times the log could not be written, or not be put on disk (operation: write, sync)");
-        _ = meter.CreateObservableGauge("holdfast_embedded_disk_free_bytes", freeBytes, "By", "Free on the data's filesystem");
+        _ = meter.CreateObservableGauge("holdfast_embedded_disk_free_bytes", freeBytes, "By", "Free on the data's filesystem, or below max_bytes if that is nearer");
         _ = meter.CreateObservableGauge(
-            "holdfast_embedded_disk_size_bytes", sizeBytes, "By", "Size of the data's filesystem, without what is reserved for root");
+            "holdfast_embedded_disk_size_bytes", sizeBytes, "By", "Size of the data's filesystem, without what is reserved for root; or max_bytes if that is nearer");
         _ = meter.CreateObservableGauge(
             "holdfast_embedded_compaction_pending_bytes", () => property("rocksdb.estimate-pending-compaction-bytes"), "By",
             "Bytes that compaction has yet to rewrite");
@@ -83,6 +83,10 @@ internal static partial class Log
 
     [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new values are refused, reads and deletes go on")]
     public static partial void SpaceLow(ILogger logger, long freeBytes);
+
+    [LoggerMessage(241, LogLevel.Warning,
+        "The store has reached storage.embedded.max_bytes: new values are refused, reads and deletes go on. Raise that setting, or shorten the TTLs")]
+    public static partial void BoundReached(ILogger logger);
 
     [LoggerMessage(201, LogLevel.Information, "Free space is back ({FreeBytes} bytes): new values are taken again")]
     public static partial void SpaceBack(ILogger logger, long freeBytes);

@@ -37,6 +37,9 @@ internal sealed class CommitBatch(
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
     private bool _addsExpiry;
 
+    /// <inheritdoc cref="DiskSpaceMonitor.IsAtBound"/>
+    public bool IsAtBound { get; set; }
+
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
 
@@ -242,7 +245,9 @@ internal sealed class CommitBatch(
             }
         }
 
-        return refusesValues && request.WritesValue ? WriteResult.OutOfSpace("free space is below storage.embedded.min_free_bytes") : null;
+        return refusesValues && request.WritesValue
+            ? WriteResult.OutOfSpace(IsAtBound ? StoreBound.Reached : "free space is below storage.embedded.min_free_bytes")
+            : null;
     }
 
     /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>

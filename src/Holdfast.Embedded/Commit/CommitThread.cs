@@ -278,7 +278,12 @@ internal sealed class CommitThread(
         long free = freeBytes();
         if (space.Update(free - reserve.MissingBytes, Now))
         {
-            if (space.RefusesValues)
+            batch.IsAtBound = space.IsAtBound;
+            if (space.IsAtBound)
+            {
+                Log.BoundReached(logger);
+            }
+            else if (space.RefusesValues)
             {
                 Log.SpaceLow(logger, free);
             }

@@ -14,6 +14,7 @@ internal sealed class DiskReserve(string folder, long bytes)
     private readonly string _path = Path.Combine(folder, FileName);
     private readonly Lock _lock = new();
     private bool _isLent;
+    private readonly long _fullSize = bytes;
     private long _size = bytes;
     private long _held = HeldBy(Path.Combine(folder, FileName));
     private long? _length = LengthOf(Path.Combine(folder, FileName));
@@ -57,6 +58,11 @@ internal sealed class DiskReserve(string folder, long bytes)
         lock (_lock)
         {
             Measure();
+            if (_length > _fullSize)
+            {
+                TryCutTo(_fullSize); // the store has got a bound, or a smaller disk
+            }
+
             if (MissingBytes <= roomBytes && !(isShort && IsInUse))
             {
                 Take();
@@ -115,11 +121,16 @@ internal sealed class DiskReserve(string folder, long bytes)
             return false;
         }
 
-        _length = _held = _held > _size / 2 ? _size / 2 : 0; // less is no use: the journal takes an eighth of it at once, and a merge needs room too
+        return TryCutTo(_held > _size / 2 ? _size / 2 : 0); // less is no use: the journal takes an eighth of it at once, and a merge needs room too
+    }
+
+    private bool TryCutTo(long length)
+    {
+        (_length, _held) = (length, Math.Min(_held, length));
         try
         {
             using SafeFileHandle file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write);
-            RandomAccess.SetLength(file, _held);
+            RandomAccess.SetLength(file, length);
             RandomAccess.FlushToDisk(file); // some file systems reuse space only after that
             Platform.Current.CommitFreedSpace(folder);
             return true;

@@ -20,12 +20,13 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     /// <summary>Opens or creates; throws <see cref="RocksDbException"/>.</summary>
     /// <param name="certainMs">Returns the time up to which compaction may drop expired entries.</param>
     /// <inheritdoc cref="RocksDatabaseSettings.Create" path="/param"/>
-    public static RocksDatabase Open(string path, Func<long> certainMs, bool create, bool compact = true, bool hasOwnLog = false) =>
-        Open(path, certainMs, create, compact, hasOwnLog, options => (rocksdb_open(options, path, out nint error), error));
+    public static RocksDatabase Open(
+        string path, Func<long> certainMs, bool create, bool compact = true, bool hasOwnLog = false, long bound = StoreBound.None) =>
+        Open(path, certainMs, create, compact, hasOwnLog, bound, options => (rocksdb_open(options, path, out nint error), error));
 
     /// <summary>Opens for reads alone: writes fail, nothing on disk changes.</summary>
     public static RocksDatabase OpenReadOnly(string path, bool hasOwnLog = false) =>
-        Open(path, () => 0, create: false, compact: false, hasOwnLog, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
+        Open(path, () => 0, create: false, compact: false, hasOwnLog, StoreBound.None, options => (rocksdb_open_for_read_only(options, path, 0, out nint error), error));
 
     /// <summary>Grows before each <see cref="DropFiles"/>. That ignores snapshots, so an older one may then show deleted entries.</summary>
     public int Drops => Volatile.Read(ref _drops);
@@ -226,10 +227,10 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_property_int(database, name, out ulong value) == 0 ? (long)value : 0;
 
     private static RocksDatabase Open(
-        string path, Func<long> certainMs, bool create, bool compact, bool hasOwnLog, Func<nint, (nint Database, nint Error)> open)
+        string path, Func<long> certainMs, bool create, bool compact, bool hasOwnLog, long bound, Func<nint, (nint Database, nint Error)> open)
     {
         ExpiryCompactionFilter expiry = new(certainMs);
-        nint options = RocksDatabaseSettings.Create(path, expiry, create, compact, hasOwnLog);
+        nint options = RocksDatabaseSettings.Create(path, expiry, create, compact, hasOwnLog, bound);
         (nint database, nint error) = open(options);
         rocksdb_options_destroy(options);
         if (error != 0)

@@ -19,13 +19,21 @@ internal static class RocksDatabaseSettings
     /// <summary>Returns native options. Destroy them after the database is open.</summary>
     /// <param name="compact">Whether RocksDB compacts files in the background, which needs extra disk space.</param>
     /// <param name="hasOwnLog">True for a format without the journal. RocksDB then refuses a database that lacks one of its logs.</param>
-    public static nint Create(string path, ExpiryCompactionFilter expiry, bool create, bool compact, bool hasOwnLog)
+    /// <param name="bound">The <see cref="StoreBound"/>, which counts as a small disk.</param>
+    public static nint Create(
+        string path,
+        ExpiryCompactionFilter expiry,
+        bool create,
+        bool compact,
+        bool hasOwnLog,
+        long bound = StoreBound.None
+    )
     {
         nint options = rocksdb_options_create();
         DisableBlockCache(options);
         rocksdb_get_options_from_string(
             options,
-            string.Join(';', List(path, create, compact, hasOwnLog)),
+            string.Join(';', List(path, create, compact, hasOwnLog, bound)),
             options,
             out nint error
         );
@@ -37,7 +45,7 @@ internal static class RocksDatabaseSettings
 
     /// <summary>The options that a text can set, as RocksDB itself writes them.</summary>
     /// <inheritdoc cref="Create" path="/param"/>
-    public static string[] List(string path, bool create, bool compact, bool hasOwnLog)
+    public static string[] List(string path, bool create, bool compact, bool hasOwnLog, long bound = StoreBound.None)
     {
         return
         [
@@ -47,12 +55,12 @@ internal static class RocksDatabaseSettings
             "wal_recovery_mode=kTolerateCorruptedTailRecords", // a torn last record was never acknowledged; other damage is refused
             $"track_and_verify_wals={Text(hasOwnLog)}",
             $"track_and_verify_wals_in_manifest={Text(hasOwnLog)}",
-            $"write_buffer_size={2 * GenerationBytes(path)}", // a merge makes one file
+            $"write_buffer_size={2 * GenerationBytes(path, bound)}", // a merge makes one file
             "avoid_flush_during_shutdown=true", // the journal still has what an unfinished merge has written
-            $"target_file_size_base={GenerationBytes(path)}", // half of the reserve is then enough to rewrite any file
+            $"target_file_size_base={GenerationBytes(path, bound)}", // half of the reserve is then enough to rewrite any file
             // The first level holds second versions of entries, and a compaction needs room for a copy of its files.
-            $"max_bytes_for_level_base={ShareOfDisk(path, 32, 2 * GenerationMinBytes, BaseLevelMaxBytes)}",
-            $"max_compaction_bytes={ShareOfDisk(path, 8, 8 * GenerationMinBytes, CompactionMaxBytes)}",
+            $"max_bytes_for_level_base={ShareOfDisk(path, bound, 32, 2 * GenerationMinBytes, BaseLevelMaxBytes)}",
+            $"max_compaction_bytes={ShareOfDisk(path, bound, 8, 8 * GenerationMinBytes, CompactionMaxBytes)}",
             "manifest_preallocation_size=65536", // the default, 4 MiB, takes the last space of a full disk
             $"disable_auto_compactions={Text(!compact)}",
             "compression=kNoCompression", // encrypted values cannot be compressed
@@ -75,10 +83,11 @@ internal static class RocksDatabaseSettings
     /// The size of a generation of the journal, and of a table file. Opening the database merges up to two generations. On a small disk,
     /// the space of the reserve must be enough for their files.
     /// </summary>
-    public static long GenerationBytes(string path) => ShareOfDisk(path, 64, GenerationMinBytes, GenerationMaxBytes);
+    public static long GenerationBytes(string path, long bound = StoreBound.None) =>
+        ShareOfDisk(path, bound, 64, GenerationMinBytes, GenerationMaxBytes);
 
-    private static long ShareOfDisk(string path, int divisor, long minBytes, long maxBytes) =>
-        Math.Clamp(DiskSpace.SizeBytes(DiskSpace.NearestExisting(path)) / divisor, minBytes, maxBytes);
+    private static long ShareOfDisk(string path, long bound, int divisor, long minBytes, long maxBytes) =>
+        Math.Clamp(Math.Min(bound, DiskSpace.SizeBytes(DiskSpace.NearestExisting(path))) / divisor, minBytes, maxBytes);
 
     /// <summary>
     /// Keys are hashes, so the neighbours of an entry are of no use, and <see cref="ValueCache"/> has what is read again. In a text of

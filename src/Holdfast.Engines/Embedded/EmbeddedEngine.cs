@@ -105,7 +105,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         }
 
         var lastBackup = await Backups.ReadLastAsync(cancellationToken);
-        return status with { Disk = new(Store.FreeBytes, Store.SizeBytes, lastBackup, storage.IsHealthy) };
+        var (free, size) = Store.Room.ReadNearestLimit();
+        return status with { Disk = new(free, size, lastBackup, storage.IsHealthy) };
     }
 
     public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>

@@ -63,11 +63,12 @@ public sealed class RedisTranslationTests
         Assert.StartsWith("argument 1: cannot be split", Assert.Single(Load(arguments).Errors), StringComparison.Ordinal);
 
     [Fact]
-    public void One_line_names_what_is_not_needed_and_eviction_has_its_own()
+    public void One_line_names_what_is_not_needed_and_eviction_and_maxmemory_have_their_own()
     {
         var warnings = Load(["--save", "--appendonly yes", "--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"]).Warnings;
 
-        Assert.Equal(2, warnings.Count);
+        Assert.Equal(3, warnings.Count);
+        Assert.Contains("maxmemory: bounds nothing", warnings[2], StringComparison.Ordinal);
         Assert.Contains("evicts no key", warnings[0], StringComparison.Ordinal);
         Assert.EndsWith(": save, appendonly, maxmemory", warnings[1], StringComparison.Ordinal);
     }
@@ -84,6 +85,19 @@ public sealed class RedisTranslationTests
         Assert.Empty(errors);
         Assert.True(options.Redis is { Password: "hunter2", ListenPort: 2, AllowsFlush: false, DatabaseCount: 32 });
         Assert.Equal(folder.Path, options.Storage.Embedded.Path);
+    }
+
+    [Fact]
+    public void An_aclfile_gives_its_users_their_passwords_and_closes_the_store()
+    {
+        using TemporaryFolder folder = new();
+        folder.Write("users.acl", "user default off\r\n\nuser app on >hunter2 ~sess:* +@all\n");
+
+        var (options, errors, _, _) = Load(["--dir", folder.Path, "--aclfile", "users.acl"]);
+
+        Assert.Empty(errors);
+        Assert.True(options.RequiresLogin);
+        Assert.NotNull(options.Users!.LogIn(Holdfast.Access.AccessList.CredentialOf("hunter2"u8), "app"));
     }
 
     [Fact]
