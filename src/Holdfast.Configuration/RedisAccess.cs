@@ -80,7 +80,7 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
             throw new FormatException("needs a command and its new name. To turn the command off, give it the name \"\"");
         }
 
-        // A later line names a command by what an earlier one has called it.
+        // If an earlier line has renamed the command, this line uses the new name.
         var own = _renamed.FirstOrDefault(one => one.Value.Equals(from, StringComparison.OrdinalIgnoreCase)).Key
             ?? from.ToUpperInvariant();
         _renamed[own] = to;

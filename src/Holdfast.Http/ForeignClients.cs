@@ -2,7 +2,7 @@ using Holdfast.Limiting;
 
 namespace Holdfast.Http;
 
-/// <summary>Answers the HTTP clients of other session stores, and tells the operator of them.</summary>
+/// <summary>Refuses HTTP requests that are meant for another session store, and reports each refusal.</summary>
 internal static class ForeignClients
 {
     /// <summary>Returns null for a request of any other client. Call this only for a path that Holdfast does not have.</summary>

@@ -1,7 +1,7 @@
 namespace Holdfast.Access;
 
 /// <summary>A user of a <c>redis.conf</c> that is turned on.</summary>
-/// <param name="Hashes">Those of its passwords, as <see cref="AccessList"/> makes them. Null if any password is right.</param>
+/// <param name="Hashes">The hashes of the user's passwords, in the form of <see cref="AccessList"/>. Null if any password is right.</param>
 internal sealed record RedisUser(Caller Caller, IReadOnlyList<string>? Hashes);
 
 /// <summary>The users of a <c>redis.conf</c>. As on Redis, a login needs the user's name, unless that is <c>default</c>.</summary>

@@ -24,7 +24,7 @@ internal static class ForeignProtocols
         "Replace that client with one for Redis, such as node-redis or redis-py, and give it the address of the Redis port."
     );
 
-    /// <summary>Looks at the start of a request that may have no line end. Returns null if it is none of these, or too short to tell.</summary>
+    /// <summary>Looks at the start of a request that may have no line end. Returns null for an unknown protocol, or too few bytes.</summary>
     public static Refusal? FindBinary(ReadOnlySpan<byte> start) =>
         start switch
         {

@@ -4,8 +4,8 @@ namespace Holdfast.Resp.Commands;
 
 /// <summary>The replies that take a new connection through its handshake while nobody can check that handshake.</summary>
 /// <remarks>
-/// redis-py 8 gives up after 5 seconds of silence, and Django then deletes the cookie. A <see cref="WaitingPush"/> prevents that, but it is
-/// safe only when the client has named its library, which is the last step of its handshake. So a proxy without an instance, and an
+/// redis-py 8 gives up after 5 seconds of silence, and Django then deletes the cookie. A <see cref="WaitingPush"/> breaks the silence. A push is
+/// safe only for known libraries, and a client names its library at the end of the handshake. So a proxy without an instance, and an
 /// instance whose store is still opening, answer these steps. They repeat the <see cref="Handshake"/> before any other command runs.
 /// If that fails, as with a wrong password, the client gets an error and is disconnected.
 /// </remarks>
