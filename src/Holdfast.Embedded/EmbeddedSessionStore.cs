@@ -49,7 +49,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         IdSeal? ids = secret.IsEmpty ? null : new IdSeal(secret, previous);
         _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger) { Ids = ids };
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
-        KeyListing listing = new(_current, recent, renewals, ids, time);
+        ExpiryTally tally = new(time.GetUtcNow().ToUnixTimeMilliseconds());
+        KeyListing listing = new(_current, recent, renewals, ids, tally, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         StoreBound bound = new(folder.Path, folder.Bound, TableBytes);
         _space = new DiskSpaceMonitor(options.MinFreeBytes, bound);
@@ -63,12 +64,14 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         bool sync = options.Durability == Durability.Sync;
-        _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids);
+        _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids, tally);
         Traits = new() { KeepsDefaultTtl = !folder.IsMarkedAsNew, KeepsExpired = true };
         State = new()
         {
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             RepairedCollections = folder.RepairedCollections,
+            ExpiredKeys = () => tally.Total,
+            FindsExpiredByCounting = true,
         };
         Capabilities = new()
         {

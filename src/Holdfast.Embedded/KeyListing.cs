@@ -1,4 +1,5 @@
 using Holdfast.Embedded.Commit;
+using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
 using Holdfast.Embedded.RocksDb;
@@ -14,6 +15,7 @@ internal sealed class KeyListing(
     RecentWrites recent,
     RenewalTable renewals,
     IdSeal? ids,
+    ExpiryTally tally,
     TimeProvider time
 ) : IKeyListing, ISealedExport, IHighDatabases
 {
@@ -24,7 +26,7 @@ internal sealed class KeyListing(
     public bool CanList => ids is not null;
 
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) =>
-        RunAsync(() => Count(new KeyRange(database)), cancellationToken);
+        RunAsync(() => Count(database), cancellationToken);
 
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
         RunAsync(() => List(new KeyRange(database), cursor, count), cancellationToken);
@@ -42,21 +44,38 @@ internal sealed class KeyListing(
         new(Task.Factory.StartNew(walk, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _oneAtATime));
 
     /// <summary>Keys are hashes, so the position at which the exact count ends tells which share of the database it has seen.</summary>
-    private KeyCount Count(KeyRange range)
+    private KeyCount Count(int database)
     {
         long keys = 0;
         long expiring = 0;
         long bytes = 0;
+        long expired = 0;
         double share = 1;
-        WriteResult result = Walk(range, 0, (storedKey, entry, state) =>
+        (long sinceMs, long nowMs) = (tally.CountedUntilMs(database), time.GetUtcNow().ToUnixTimeMilliseconds());
+        KeyRange range = new(database);
+        WriteResult result = Read(snapshot => snapshot.Walk(range, 0, Visit));
+        if (result.Status == StoreStatus.Ok)
         {
+            tally.AddCounted(database, (long)(expired / share), nowMs);
+        }
+
+        return new KeyCount(result, (long)(keys / share), (long)(expiring / share)) { Bytes = (long)(bytes / share) };
+
+        bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
+        {
+            EntryState state = EntryState.Of(entry, renewals);
+            if (!state.IsLive(nowMs))
+            {
+                expired += state.EndsAtMs > sinceMs ? 1 : 0;
+                return true;
+            }
+
             keys++;
             bytes += storedKey.Length + entry.Length;
             expiring += state.EndsAtMs == 0 ? 0 : 1;
             share = keys > KeyCount.ExactUpTo ? (range.PositionOf(storedKey) + 1.0) / KeyRange.Positions : 1;
             return keys <= KeyCount.ExactUpTo;
-        });
-        return new KeyCount(result, (long)(keys / share), (long)(expiring / share)) { Bytes = (long)(bytes / share) };
+        }
     }
 
     private KeyPage List(KeyRange range, long cursor, int count)

@@ -10,8 +10,14 @@ using static Holdfast.Postgres.Connecting.Commands;
 namespace Holdfast.Postgres;
 
 /// <summary>Removes expired rows for their key events, before the <see cref="Sweeper"/> does. The instance that deletes a row has its key.</summary>
-internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal ids, RemovalClock clock, Sweeper sweeper)
-    : IExpiredEntries
+internal sealed class ExpiredEntries(
+    IEntryStore store,
+    Chores chores,
+    IdSeal ids,
+    RemovalClock clock,
+    Sweeper sweeper,
+    StoreMetrics metrics
+) : IExpiredEntries
 {
     /// <summary>All sessions of a server share a few thousand locks.</summary>
     private const int BatchRows = 200;
@@ -52,6 +58,7 @@ internal sealed class ExpiredEntries(IEntryStore store, Chores chores, IdSeal id
 
         (long nowMs, long certainMs) = clock.Read();
         ExpiredKeys removed = await RemoveAsync(EndingBetween(0, certainMs), cancellationToken).ConfigureAwait(false);
+        metrics.CountExpiredKeys(removed.Keys.Count);
         ILookup<SessionKey, ExpiredEntry> entries = keys.Zip(rows.Expired ?? []).ToLookup(row => row.First, row => row.Second!);
         return removed with
         {

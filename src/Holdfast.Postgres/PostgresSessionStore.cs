@@ -97,7 +97,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             SealedExport = listing,
             SealedImport = this,
             Replicas = _standbys,
-            ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals, Sweeper),
+            ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals, Sweeper, metrics),
         };
         _lockWaits = new LockWaits(SendAsync, Hosts, time);
         _writeHealth = new WriteHealth(Hosts);
@@ -146,6 +146,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         field ??= new()
         {
             ClockErrorMs = () => Hosts.Clock.ErrorMs,
+            ExpiredKeys = () => _metrics.ExpiredKeys,
             HasReadStandbySince = timeMs => StandbyReads?.HasAnsweredSince(timeMs) is true,
             LacksPrimary = () => !Hosts.HasPrimary,
             MayLackOneMachine = () => Hosts.Read().Count(host => host.Answer is null) <= 1,

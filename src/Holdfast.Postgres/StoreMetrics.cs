@@ -15,6 +15,7 @@ internal sealed class StoreMetrics : IDisposable
     private readonly Counter<long> _removed;
     private readonly Counter<long> _standbyReads;
     private Func<bool>? _areStandbyReadsReady;
+    private long _expiredKeys;
 
     /// <param name="meters">If null, the store creates a meter.</param>
     public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
@@ -78,6 +79,9 @@ internal sealed class StoreMetrics : IDisposable
             );
     }
 
+    /// <summary>The expired keys of clients that this instance has removed.</summary>
+    public long ExpiredKeys => Volatile.Read(ref _expiredKeys);
+
     /// <summary>Otherwise the gauges would keep a closed store in memory. A factory disposes of its own meters.</summary>
     public void Dispose() => _ownMeter?.Dispose();
 
@@ -94,6 +98,8 @@ internal sealed class StoreMetrics : IDisposable
     public void CountRetry() => _retries.Add(1);
 
     public void CountRemoved(long entries) => _removed.Add(entries);
+
+    public void CountExpiredKeys(long keys) => Interlocked.Add(ref _expiredKeys, keys);
 
     private static KeyValuePair<string, object?> LabelOf(string operation) => new("operation", operation);
 

@@ -51,6 +51,7 @@ internal sealed class Sweeper(
     private static readonly string s_entriesSql = $"""
         WITH due AS (
           SELECT key, ends_at_ms BETWEEN 1 AND $1 AS has_ended, ends_at_ms = {StubEndMs} AS is_stub,
+            get_byte(key, 0) <> {DatabaseCode.Own} AS is_of_client,
             ends_at_ms > $1 - $3 AND get_byte(key, 0) <> {DatabaseCode.Own} AND length(entry) >= {EntrySeal.EntryBytes(
             0
         )} AS stays
@@ -64,7 +65,8 @@ internal sealed class Sweeper(
         ), postponed AS (
           UPDATE holdfast_entries SET due_at_ms = nullif(ends_at_ms, 0) WHERE key = ANY (ARRAY(SELECT key FROM due WHERE NOT has_ended))
         )
-        SELECT count(*), count(*) FILTER (WHERE has_ended AND NOT is_stub) FROM due
+        SELECT count(*), count(*) FILTER (WHERE has_ended AND NOT is_stub),
+          count(*) FILTER (WHERE has_ended AND NOT is_stub AND is_of_client) FROM due
         """;
 
     /// <summary>Where the next batch must begin. That includes the rows that were skipped because of a lock.</summary>
@@ -164,10 +166,12 @@ internal sealed class Sweeper(
             await row.ReadAsync().ConfigureAwait(false);
             due = row.GetInt64(0);
             metrics.CountRemoved(row.GetInt64(1));
+            long expiredKeys = row.GetInt64(2);
             await row.NextResultAsync().ConfigureAwait(false);
             await row.ReadAsync().ConfigureAwait(false);
             progress = progress with { UntilMs = row.GetInt64(0) };
             await row.NextResultAsync().ConfigureAwait(false); // the commit
+            metrics.CountExpiredKeys(expiredKeys);
             (_progress, startsOver) = (progress, false);
         }
     }

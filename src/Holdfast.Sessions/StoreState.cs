@@ -22,4 +22,10 @@ internal sealed record StoreState
 
     /// <summary>Whether a standby may have answered a read since a time. A failover can lose what such a read has seen.</summary>
     public Func<long, bool> HasReadStandbySince { get; init; } = static _ => false;
+
+    /// <summary>How many keys of clients this instance has seen expire since its start. Null if the storage does not tell.</summary>
+    public Func<long>? ExpiredKeys { get; init; }
+
+    /// <summary>True if <see cref="ExpiredKeys"/> grows only when the databases are counted.</summary>
+    public bool FindsExpiredByCounting { get; init; }
 }

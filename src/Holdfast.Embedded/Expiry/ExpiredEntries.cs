@@ -16,7 +16,8 @@ internal sealed class ExpiredEntries(
     RecentWrites recent,
     RenewalTable renewals,
     ExpiryClock clock,
-    IdSeal? ids
+    IdSeal? ids,
+    ExpiryTally tally
 ) : IExpiredEntries, IDisposable
 {
     private const int EntriesPerStep = 20_000;
@@ -62,7 +63,7 @@ internal sealed class ExpiredEntries(
                 .ConfigureAwait(false);
 
             // A commit for each key, because a client may have written one of them again.
-            WriteResult[] results = await Task.WhenAll(found.Keys.Select(DeleteAsync)).ConfigureAwait(false);
+            WriteResult[] results = await Task.WhenAll(found.Keys.Zip(found.Entries, DeleteAsync)).ConfigureAwait(false);
             return new(
                 results.FirstOrDefault(result => result.Status is not (StoreStatus.Ok or StoreStatus.Exists), found.Result),
                 [.. found.Keys.Where((_, index) => results[index].Status == StoreStatus.Ok)]
@@ -75,9 +76,18 @@ internal sealed class ExpiredEntries(
         {
             _turn.Release();
         }
+    }
 
-        Task<WriteResult> DeleteAsync(SessionKey key) =>
-            store.CommitAsync(new[] { new Change(ChangeKind.Delete, key, Condition.Absent) }, CancellationToken.None).AsTask();
+    private async Task<WriteResult> DeleteAsync(SessionKey key, ExpiredEntry entry)
+    {
+        Change[] delete = [new(ChangeKind.Delete, key, Condition.Absent)];
+        WriteResult result = await store.CommitAsync(delete, CancellationToken.None).ConfigureAwait(false);
+        if (result.Status == StoreStatus.Ok && Databases.DatabaseOf(key.Utf8.Span) is { } database)
+        {
+            tally.AddRemoved(database, entry.AtMs);
+        }
+
+        return result;
     }
 
     /// <summary>Runs on the thread pool, because it may need the disk.</summary>

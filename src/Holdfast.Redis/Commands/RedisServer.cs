@@ -32,7 +32,11 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CommandNames Names { get; } = new(sessions.RenamedCommands);
 
-    public CommandRate Rate { get; } = new();
+    public CounterRate CommandRate { get; } = new();
+
+    public CounterRate InputRate { get; } = new();
+
+    public CounterRate OutputRate { get; } = new();
 
     public ConnectedClients Clients { get; } = new();
 

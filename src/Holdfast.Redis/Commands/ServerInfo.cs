@@ -38,6 +38,11 @@ internal static class ServerInfo
         var asked = Enumerable.Range(1, call.Arguments.Count - 1).Select(call.Arguments.WordAt).ToHashSet();
         var wantsAll = asked.Contains("ALL") || asked.Contains("EVERYTHING");
         var wantsDefault = wantsAll || asked.Count == 0 || asked.Contains("DEFAULT");
+        var wantsKeyspace = wantsDefault || asked.Contains("KEYSPACE");
+        var needsCount = wantsKeyspace || (asked.Contains("STATS") && call.Server.Sessions.Store.State.FindsExpiredByCounting);
+        var counting = needsCount ? call.Server.Keyspace?.ReadAllAsync(withHidden: false) : null;
+        var (result, counts) = counting is null ? default : await counting;
+
         StringBuilder text = new();
         foreach (var section in s_sections)
         {
@@ -47,9 +52,9 @@ internal static class ServerInfo
             }
         }
 
-        if ((wantsDefault || asked.Contains("KEYSPACE")) && call.Server.Keyspace is { } keyspace)
+        if (wantsKeyspace && counting is not null)
         {
-            await AppendKeyspaceAsync(text, call.Server, keyspace);
+            AppendKeyspace(text, call.Server, result, counts);
         }
 
         return Reply.Verbatim(text.ToString());
@@ -141,21 +146,28 @@ internal static class ServerInfo
     {
         var commands = CommandTable.All.Sum(server.Metrics.ReadCalls);
         var subscriptions = server.Sessions.Broker.Subscriptions;
+        var bytes = server.Clients.ReadBytes();
         return
         [
             Invariant($"total_connections_received:{server.Clients.Received}"),
             Invariant($"total_commands_processed:{commands}"),
-            Invariant($"instantaneous_ops_per_sec:{server.Rate.Read(commands, server.Uptime)}"),
+            Invariant($"instantaneous_ops_per_sec:{server.CommandRate.Read(commands, server.Uptime)}"),
+            Invariant($"total_net_input_bytes:{bytes.In}"),
+            Invariant($"total_net_output_bytes:{bytes.Out}"),
+            Invariant($"instantaneous_input_kbps:{server.InputRate.Read(bytes.In, server.Uptime) / 1024.0:F2}"),
+            Invariant($"instantaneous_output_kbps:{server.OutputRate.Read(bytes.Out, server.Uptime) / 1024.0:F2}"),
             Invariant($"rejected_connections:{server.Sessions.Limits.Connections.Refused}"),
             "sync_full:0",
             "sync_partial_ok:0",
             "sync_partial_err:0",
+            .. server.Sessions.Store.State.ExpiredKeys is { } read ? [Invariant($"expired_keys:{read()}")] : (string[])[],
             "evicted_keys:0",
             Invariant($"keyspace_hits:{server.Metrics.Hits}"),
             Invariant($"keyspace_misses:{server.Metrics.Misses}"),
             Invariant($"pubsub_channels:{subscriptions.CountTopics(TopicKind.Channel)}"),
             Invariant($"pubsub_patterns:{subscriptions.CountTopics(TopicKind.Pattern)}"),
             "latest_fork_usec:0",
+            Invariant($"total_error_replies:{server.Metrics.ReadErrors()}"),
         ];
     }
 
@@ -193,9 +205,13 @@ internal static class ServerInfo
 
     /// <summary>Some clients connect only if INFO succeeds. So a count that fails is a line, and not an error or an empty database.</summary>
     /// <remarks>Tools take each line of this section for a database, and need all three parts. In Redis, an unknown average is 0.</remarks>
-    private static async Task AppendKeyspaceAsync(StringBuilder text, RedisServer server, KeyspaceCounts keyspace)
+    private static void AppendKeyspace(
+        StringBuilder text,
+        RedisServer server,
+        WriteResult result,
+        List<(int Database, KeyCount Count)> counts
+    )
     {
-        var (result, counts) = await keyspace.ReadAllAsync(withHidden: false);
         if (result.Status != StoreStatus.Ok)
         {
             server.Sessions.Failures.Judge(StoreOperation.Read, result, default);

@@ -67,6 +67,10 @@ internal sealed class ClientConnection : IDisposable
 
     public OutputBuffer Output { get; } = new();
 
+    public long ReceivedBytes => _receiver.ReceivedBytes;
+
+    public long SentBytes { get; private set; }
+
     /// <summary>Whether the only unanswered writes are logouts, and nothing has arrived behind them. Any thread may ask.</summary>
     public bool EndsWithLogouts => _runsOnlyLogouts && Backlog.Bytes == 0;
 
@@ -222,6 +226,7 @@ internal sealed class ClientConnection : IDisposable
         if (!Output.Bytes.IsEmpty)
         {
             await (_pushing.IsCompleted ? default : WaitForClientAsync(new(_pushing)));
+            SentBytes += Output.Bytes.Length;
             var sending = Wire.Stream.WriteAsync(Output.Bytes);
             await (sending.IsCompleted ? sending : WaitForClientAsync(sending));
             Output.Dispose();

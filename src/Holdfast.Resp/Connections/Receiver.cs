@@ -43,6 +43,8 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
     /// <summary>Whether bytes have arrived too late for the backlog.</summary>
     public bool HasDiscarded { get; private set; }
 
+    public long ReceivedBytes { get; private set; }
+
     /// <summary>An unexpected exception that has ended the input.</summary>
     public ExceptionDispatchInfo? Bug { get; private set; }
 
@@ -89,6 +91,8 @@ internal sealed class Receiver(ClientConnection connection, Backlog backlog, Tim
 
     private void Add(Chunk chunk)
     {
+        ReceivedBytes += chunk.Count;
+
         // The next array fits this burst, so that the next pipeline arrives in one piece and its writes share an fsync.
         _chunkBytes = Math.Clamp(_burst + chunk.Count + 1, MinChunkBytes, MaxChunkBytes);
         _burst = chunk.Count == chunk.Array.Length ? _chunkBytes : 0;

@@ -152,6 +152,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
 
         time.Advance(TimeSpan.FromMinutes(2));
         await UntilSweptAsync(Key("session"));
+        await Eventually.TrueAsync(() => ((IEntryStore)store).State.ExpiredKeys!() == 1, "one expired key");
 
         Task UntilSweptAsync(SessionKey key) =>
             Eventually.TrueAsync(

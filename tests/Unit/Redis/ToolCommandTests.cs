@@ -124,13 +124,75 @@ public sealed class ToolCommandTests
         Assert.Contains("\npubsub_channels:2\r\npubsub_patterns:1\r\n", info);
         Assert.Matches(@"\ncmdstat_incr:calls=2,.*,rejected_calls=0,failed_calls=1\r", info);
         Assert.Matches(@"\nused_memory_peak:[1-9]\d+\r\nused_memory_peak_human:[\d.]+M\r", info);
-        Assert.Matches(@"\ninstantaneous_ops_per_sec:\d+\r\nrejected_connections:0\r", info);
+        Assert.Matches(@"\ninstantaneous_ops_per_sec:\d+\r", info);
+        Assert.Contains("\nrejected_connections:0\r", info);
+    }
+
+    [Fact]
+    public async Task Info_counts_the_bytes_and_the_errors_of_all_clients_also_after_they_have_left()
+    {
+        await using var server = await EmbeddedServer.StartAsync();
+        await using var client = await server.ConnectAsync();
+        await using (var other = await server.ConnectAsync())
+        {
+            await other.AskAsync("ECHO", new string('x', 10_000));
+            await other.AskAsync("MADEUP");
+            await other.AskAsync("GET");
+        }
+
+        await Eventually.TrueAsync(
+            async () => (await client.AskAsync("INFO", "clients")).Contains("connected_clients:1\r"),
+            "one client"
+        );
+        var before = await client.AskAsync("INFO", "stats");
+        var after = await client.AskAsync("INFO", "stats");
+
+        Assert.True(Field(before, "total_net_input_bytes") > 10_000 && Field(before, "total_net_output_bytes") > 10_000, before);
+        Assert.Equal("*2\r\n$4\r\nINFO\r\n$5\r\nstats\r\n".Length, Growth("total_net_input_bytes"));
+        Assert.Equal(before.Length, Growth("total_net_output_bytes"));
+        Assert.Equal(2, Field(after, "total_error_replies"));
+
+        long Growth(string name) => Field(after, name) - Field(before, name);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("Ex")]
+    public async Task Info_counts_each_expired_key_once_and_no_key_that_was_renewed_or_deleted(string? keyEvents)
+    {
+        FakeTimeProvider time = new(TimeProvider.System.GetUtcNow());
+        await using var server = await EmbeddedServer.StartAsync(options => options.Redis.NotifyKeyspaceEvents = keyEvents, time);
+        await using var client = await server.ConnectAsync();
+        string[] commands =
+        [
+            "SETEX a 5 1",
+            "SETEX b 5 1",
+            "SETEX c 5 1",
+            "SETEX d 5 1",
+            "EXPIRE b 9000",
+            "SETEX c 9000 2",
+            "DEL d",
+        ];
+        foreach (var command in (string[])[.. commands, "SELECT 3", "SETEX a 20 1"])
+        {
+            await AskAsync(client, command);
+        }
+
+        foreach (var (seconds, expired) in ((int, long)[])[(1, 0), (9, 1), (1, 1), (20, 2), (1, 2)])
+        {
+            time.Advance(TimeSpan.FromSeconds(seconds));
+            await AskAsync(client, "GET a"); // with key events, it removes the expired key
+            await Eventually.TrueAsync(async () => await ReadExpiredAsync() >= expired, $"{expired} expired keys");
+            Assert.Equal(expired, await ReadExpiredAsync());
+        }
+
+        async Task<long> ReadExpiredAsync() => Field(await client.AskAsync("INFO", "stats"), "expired_keys");
     }
 
     [Fact]
     public void The_rate_of_commands_is_that_since_the_last_reading()
     {
-        CommandRate rate = new();
+        CounterRate rate = new();
 
         Assert.Equal(10, rate.Read(100, TimeSpan.FromSeconds(10)));
         Assert.Equal(10, rate.Read(101, TimeSpan.FromSeconds(10.001)));
@@ -185,6 +247,9 @@ public sealed class ToolCommandTests
         Assert.NotEmpty(counts);
         Assert.Equal(refusals, counts.Sum(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)));
     }
+
+    private static long Field(string info, string name) =>
+        long.Parse(Regex.Match(info, $@"\n{name}:(\d+)\r").Groups[1].Value, CultureInfo.InvariantCulture);
 
     /// <summary>Returns the reply on one line.</summary>
     private static async Task<string> AskAsync(RedisSocket client, string command) =>
