@@ -23,8 +23,8 @@ internal sealed partial record Framework(
         """;
 
     private const string DjangoVersions = """
-        from importlib.metadata import version
-        print(", ".join(f"{name} {version(name)}" for name in ["Django", "django-redis", "redis"]))
+        import django, redis
+        print(f"Django {django.__version__}, redis-py {redis.__version__}")
         """;
 
     private const string PhpVersions = "echo 'PHP ', PHP_VERSION, ', phpredis ', phpversion('redis');";
@@ -51,7 +51,7 @@ internal sealed partial record Framework(
             store => Application.ExpressAsync(store, Source("express.mjs")),
             Run("node", "-p", ExpressVersions)
         ),
-        new("django", "Django", Application.DjangoAsync, Run(Application.Python, "-c", DjangoVersions)),
+        new("django", "Django", Application.DjangoAsync, Run(Application.DjangoPython, "-c", DjangoVersions)),
         new("php", "PHP", store => Application.PhpRedisAsync(store, Source("php.php")), Run("php", "-r", PhpVersions)),
         new(
             "symfony",

@@ -23,6 +23,10 @@ internal sealed class Application : IDisposable
         _arguments = arguments(Address.Authority);
     }
 
+    /// <summary>Long runs and the game day name the Python of a current Django.</summary>
+    public static string DjangoPython { get; } =
+        Environment.GetEnvironmentVariable("HOLDFAST_TEST_DJANGO_PYTHON") is { Length: > 0 } named ? named : Python;
+
     public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Free()}");
 
     /// <summary>The store of the next start.</summary>
@@ -72,6 +76,16 @@ internal sealed class Application : IDisposable
         await ForeignProgram.RequireAsync("php", "-r", "require 'Symfony/Bundle/FrameworkBundle/autoload.php';");
     }
 
+    /// <summary>True for the Symfony of Debian 13, and false for that of Debian 12.</summary>
+    public static async Task<bool> IsSymfonyCurrentAsync()
+    {
+        const string Check = """
+            require 'Symfony/Bundle/FrameworkBundle/autoload.php';
+            exit(Symfony\Component\HttpKernel\Kernel::MAJOR_VERSION >= 6 ? 0 : 1);
+            """;
+        return (await ForeignProgram.RunAsync(".", "php", "-r", Check)).Succeeded;
+    }
+
     public static Task<Application> RailsAsync(Uri store) => RailsAsync(store, Source("rails.rb"));
 
     public static async Task<Application> RailsAsync(Uri store, string source)
@@ -82,8 +96,12 @@ internal sealed class Application : IDisposable
 
     public static async Task<Application> DjangoAsync(Uri store)
     {
-        await ForeignProgram.RequireAsync(Python, "-c", "import django, django_redis");
-        return new(store, Python, address => [Source("django_site.py"), "runserver", "--noreload", address]);
+        await ForeignProgram.RequireAsync(
+            DjangoPython,
+            "-c",
+            "import django, redis; django.VERSION >= (4,) or __import__('django_redis')"
+        );
+        return new(store, DjangoPython, address => [Source("django_site.py"), "runserver", "--noreload", address]);
     }
 
     /// <summary>Its key ring has the set-up of the manual.</summary>

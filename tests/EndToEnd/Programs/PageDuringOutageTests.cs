@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Programs;
 
-/// <summary>Symfony and Rails drop the cookie if a page meets an outage. The classes in docs/connect/frameworks.md prevent it.</summary>
+/// <summary>Rails and Symfony 5 drop the cookie if a page meets an outage. The guards of docs/connect/frameworks.md prevent it.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class PageDuringOutageTests
 {
@@ -73,7 +73,8 @@ public sealed class PageDuringOutageTests
         string page = "";
         await Eventually.TrueAsync(async () => (page = await spared.LoadAsync()) != "500", "a page");
         Assert.Equal("ada 1", page);
-        Assert.Equal("nobody", await hurt.LoadAsync());
+        var needsGuard = framework == "Rails" || !await Application.IsSymfonyCurrentAsync();
+        Assert.Equal(needsGuard ? "nobody" : "ada 1", await hurt.LoadAsync());
         using Browser beforeLogout = spared.Copy();
         Assert.Equal("nobody", await spared.PressAsync("logout"));
         Assert.Equal("nobody", await beforeLogout.LoadAsync());

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Redis;
 
-/// <summary>The session handler of phpredis 5 ignores the reply to SELECT.</summary>
+/// <summary>The session handler of phpredis 5 ignores the reply to SELECT. Version 6 fails, but leaves the connection in its pool.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class IgnoredSelectTests
 {
@@ -16,8 +16,7 @@ public sealed class IgnoredSelectTests
             session_save_path("tcp://$argv[1]?$site");
             session_id('cookie');
             try {
-                session_start();
-                $seen[] = $_SESSION['user'] ??= 'alice';
+                $seen[] = session_start() ? $_SESSION['user'] ??= 'alice' : 'failed';
                 session_write_close();
             } catch (RedisException $error) {
                 $seen[] = strtok($error->getMessage(), ' ');
@@ -31,6 +30,7 @@ public sealed class IgnoredSelectTests
     public async Task A_site_with_a_refused_database_fails_and_shares_no_login_with_the_site_in_database_0()
     {
         await ForeignProgram.RequireAsync("php", "--ri", "redis");
+        var (_, version) = await ForeignProgram.RunAsync(".", "php", "-r", "echo phpversion('redis');");
         using TemporaryFolder folder = new();
         await using var instance = await Moves.StartEmbeddedAsync(folder, from: null);
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
@@ -44,7 +44,7 @@ public sealed class IgnoredSelectTests
                 ["-d", "error_reporting=0", pages, address.Authority]
             );
 
-            Assert.Equal("alice NODB NODB alice", printed.Trim());
+            Assert.Equal(version.Trim().StartsWith('5') ? "alice NODB NODB alice" : "alice failed failed alice", printed.Trim());
         }
     }
 }

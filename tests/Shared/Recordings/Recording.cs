@@ -90,12 +90,15 @@ internal sealed record Recording(string Name, string IdPattern, Func<Random, str
     private const string Small = "abcdefghijklmnopqrstuvwxyz";
     private const string Capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
+    /// <summary>PHP 8.4 has the first form. Before it, the usual php.ini chose the second.</summary>
+    private const string PhpId = "([0-9a-f]{32}|[0-9a-v]{26})$";
+
     public static IReadOnlyList<Recording> All { get; } =
     [
         new("express", @"[\w-]{32}$", random => random.GetString(Digits + Small + Capitals + "_-", 32)),
         new("django", "[0-9a-z]{32}$", random => random.GetString(Digits + Small, 32)),
-        new("php", "[0-9a-v]{26}$", random => random.GetString(Digits + Small[..22], 26)),
-        new("symfony", "[0-9a-v]{26}$", random => random.GetString(Digits + Small[..22], 26)),
+        new("php", PhpId, random => random.GetString(Digits + Small[..22], 26)),
+        new("symfony", PhpId, random => random.GetString(Digits + Small[..22], 26)),
         new("laravel", "[0-9a-zA-Z]{40}$", random => random.GetString(Digits + Small + Capitals, 40)),
         new("rails", "([0-9a-f]{32}){1,2}$", random => random.GetHexString(64, lowercase: true)),
         new("aspnetcore", "[0-9a-f-]{36}$", random => $"{Guid.Parse(random.GetHexString(32))}"),

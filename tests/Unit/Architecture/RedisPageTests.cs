@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Xunit;
 
 namespace Holdfast.Tests.Architecture;
@@ -7,21 +6,17 @@ namespace Holdfast.Tests.Architecture;
 public sealed class RedisPageTests
 {
     [Theory]
-    [InlineData("Symfony", "symfony.php")]
-    [InlineData("Rails", "rails.rb")]
-    public void The_class_for_a_framework_is_part_of_its_application(string heading, string file)
+    [InlineData("error_handler: ->(exception:, **) { raise exception })")]
+    [InlineData("config.session_store :cache_store, cache: sessions, expire_after: 14.days")]
+    public void The_guard_for_Rails_is_part_of_its_applications(string code)
     {
-        var block = Regex.Match(
-            SourceTree.Read("docs/connect/frameworks.md"),
-            $@"## {heading}\n.*?```\w+\n(.+?)```",
-            RegexOptions.Singleline
-        );
+        string[] files =
+        [
+            "docs/connect/frameworks.md",
+            "tests/EndToEnd/Programs/Applications/rails.rb",
+            "tests/EndToEnd/GameDay/Applications/rails.rb",
+        ];
 
-        Assert.True(block.Success);
-        Assert.Contains(
-            block.Groups[1].Value,
-            SourceTree.Read($"tests/EndToEnd/Programs/Applications/{file}"),
-            StringComparison.Ordinal
-        );
+        Assert.All(files, file => Assert.Contains(code, SourceTree.Read(file), StringComparison.Ordinal));
     }
 }

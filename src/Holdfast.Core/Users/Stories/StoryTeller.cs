@@ -142,7 +142,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             var what = trouble.Kind == RecordKind.Failed ? "failed" : $"took {Duration(trouble.Seconds)}, and ended";
             yield return (
                 trouble.AtMs,
-                $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and Symfony drop the cookie after an error "
+                $"A request for it {what} at {At(trouble.AtMs)}. Rails, Django and some others drop the cookie after an error "
                     + "or a timeout: docs/connect/frameworks.md has their guards."
             );
         }

@@ -3,11 +3,9 @@ ENV["RAILS_ENV"] = "production"
 require "logger"
 require "rails"
 require "action_controller/railtie"
-require "rack/handler/webrick"
 
-class SessionCache < ActiveSupport::Cache::RedisCacheStore
-  private def failsafe(*, **) = yield # an error is not a missing session
-end
+require Rack.release >= "3" ? "rackup/handler/webrick" : "rack/handler/webrick"
+HANDLER = (Rack.release >= "3" ? Rackup : Rack)::Handler::WEBrick
 
 class Site < Rails::Application
   config.eager_load = true
@@ -19,7 +17,8 @@ class Site < Rails::Application
   url = "redis://#{ENV["STORE_LOGIN"]}#{ENV.fetch("STORE")}"
   config.cache_store = :redis_cache_store, { url: url }
   if ENV["SETUP"] == "guard"
-    config.session_store :cache_store, cache: SessionCache.new(url: url), expire_after: 14.days
+    sessions = ActiveSupport::Cache::RedisCacheStore.new(url: url, error_handler: ->(exception:, **) { raise exception })
+    config.session_store :cache_store, cache: sessions, expire_after: 14.days
   else
     config.session_store :cache_store
   end
@@ -45,6 +44,6 @@ Rack::MockRequest.new(Rails.application).get("/") # loads the rest of Rails once
 host, port = ARGV.fetch(0).split(":")
 close = ->(_, response) { response.keep_alive = false }
 server = WEBrick::HTTPServer.new(BindAddress: host, Port: port, MaxClients: 1, RequestCallback: close, AccessLog: [])
-server.mount "/", Rack::Handler::WEBrick, Rails.application
+server.mount "/", HANDLER, Rails.application
 Integer(ENV.fetch("WORKERS")).times { fork { server.start } }
 Process.waitall

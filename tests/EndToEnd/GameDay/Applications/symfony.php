@@ -10,6 +10,9 @@ use Symfony\Component\HttpKernel\Kernel;
 use Symfony\Component\Routing\Loader\Configurator\RoutingConfigurator;
 
 require 'Symfony/Bundle/FrameworkBundle/autoload.php';
+if (Kernel::MAJOR_VERSION >= 6) {
+    require_once 'Composer/InstalledVersions.php'; // Debian's autoloader leaves it out
+}
 $_SERVER['REDIS_URL'] = 'redis://' . getenv('STORE_LOGIN') . getenv('STORE');
 
 final class Site extends Kernel

@@ -65,7 +65,7 @@ internal static class MachineEvents
                 },
                 Event.Of("proxy-upgrade", "the proxy is restarted under systemd", () => new ShippedSite(), RestartProxyAsync) with
                 {
-                    MayLoseUsersOf = ["rails", "django", "symfony"],
+                    MayLoseUsersOf = ["rails", "django"],
                 },
             ]
         select happening with

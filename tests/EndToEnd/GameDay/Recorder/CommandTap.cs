@@ -54,7 +54,7 @@ internal sealed partial class CommandTap(RedisSocket monitor, RedisSocket admin,
         {
             ("SETEX" or "EXPIRE", _) => Number(words[2]),
             ("PEXPIRE", _) => Number(words[2]) / 1000,
-            ("SET", _) when Array.IndexOf(words, "EX") is > 0 and var at => Number(words[at + 1]),
+            ("SET", _) when Array.FindLastIndex(words, word => word is "EX" or "ex") is > 0 and var at => Number(words[at + 1]),
             ("SET", _) when Array.IndexOf(words, "PX") is > 0 and var at => Number(words[at + 1]) / 1000,
             _ => 0,
         };

@@ -33,6 +33,11 @@ public sealed class RecordingTests
     [MemberData(nameof(Frameworks))]
     public async Task A_real_framework_sends_what_the_simulated_users_send(string framework)
     {
+        var newest = RepositoryRoot.Combine("artifacts", "tools", "frameworks", "bin", "php");
+        ForeignProgram.Require(
+            File.Exists(newest),
+            "the recordings need the frameworks of Debian 13; run tests/install --long as root"
+        );
         var recording = Assert.Single(Recording.All, one => one.Name == framework);
         await using RedisServer redis = new();
         await redis.StartAsync();

@@ -1,6 +1,7 @@
-"""Django with its sessions in database 1, through django-redis. With SECRET, django.contrib.auth checks each login."""
+"""Django with its sessions in database 1. With SECRET, django.contrib.auth checks each login."""
 import os
 
+import django
 from django.conf import settings
 from django.contrib import auth
 from django.core.management import execute_from_command_line
@@ -8,9 +9,10 @@ from django.http import HttpResponse
 from django.urls import path
 
 SECRET = os.environ.get("SECRET")
+BACKEND = "django.core.cache.backends.redis.RedisCache" if django.VERSION >= (4,) else "django_redis.cache.RedisCache"
 
 settings.configure(
-    CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://{os.environ.get('STORE_LOGIN', '')}{os.environ['STORE']}/1"}},
+    CACHES={"default": {"BACKEND": BACKEND, "LOCATION": f"redis://{os.environ.get('STORE_LOGIN', '')}{os.environ['STORE']}/1"}},
     SESSION_ENGINE="django.contrib.sessions.backends.cache",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"],
     ROOT_URLCONF=__name__,

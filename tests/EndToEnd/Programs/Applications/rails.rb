@@ -3,10 +3,13 @@ ENV["RAILS_ENV"] = "production"
 require "logger"
 require "rails"
 require "action_controller/railtie"
-require "rack/handler/webrick"
 
+require Rack.release >= "3" ? "rackup/handler/webrick" : "rack/handler/webrick"
+HANDLER = (Rack.release >= "3" ? Rackup : Rack)::Handler::WEBrick
+
+# The guard for Rails 6.1, which hides what an error_handler raises.
 class SessionCache < ActiveSupport::Cache::RedisCacheStore
-  private def failsafe(*, **) = yield # an error is not a missing session
+  private def failsafe(*, **) = yield
 end
 
 class Site < Rails::Application
@@ -17,8 +20,16 @@ class Site < Rails::Application
   config.logger = Logger.new($stderr)
   config.cache_store = :null_store
 
-  cache = ENV["SETUP"] == "usual" ? ActiveSupport::Cache::RedisCacheStore : SessionCache
-  config.session_store :cache_store, cache: cache.new(url: ENV["STORE_URL"] || "redis://#{ENV.fetch("STORE")}", **TIMEOUTS), expire_after: 14.days
+  options = { url: ENV["STORE_URL"] || "redis://#{ENV.fetch("STORE")}", **TIMEOUTS }
+  sessions =
+    if ENV["SETUP"] == "usual"
+      ActiveSupport::Cache::RedisCacheStore.new(**options)
+    elsif Rails::VERSION::MAJOR < 7
+      SessionCache.new(**options)
+    else
+      ActiveSupport::Cache::RedisCacheStore.new(**options, error_handler: ->(exception:, **) { raise exception })
+    end
+  config.session_store :cache_store, cache: sessions, expire_after: 14.days
 
   routes.append { match "/(:button)", to: "pages#show", via: :all }
 end
@@ -38,4 +49,4 @@ class PagesController < ActionController::Base
 end
 
 host, port = ARGV.fetch(0).split(":")
-Rack::Handler::WEBrick.run(Site.initialize!, Host: host, Port: port)
+HANDLER.run(Site.initialize!, Host: host, Port: port)

@@ -1,5 +1,5 @@
 <?php
-// Symfony with the session store that docs/connect/frameworks.md shows. With SETUP=usual, it has Symfony's own.
+// Symfony with a guard for older releases: the class SessionStore, and the imports before it. With SETUP=usual, it has Symfony's own.
 namespace App;
 
 use Symfony\Bundle\FrameworkBundle\FrameworkBundle;
@@ -10,6 +10,9 @@ use Symfony\Component\HttpKernel\Kernel;
 use Symfony\Component\Routing\Loader\Configurator\RoutingConfigurator;
 
 require 'Symfony/Bundle/FrameworkBundle/autoload.php';
+if (Kernel::MAJOR_VERSION >= 6) {
+    require_once 'Composer/InstalledVersions.php'; // Debian's autoloader leaves it out
+}
 $_SERVER['REDIS_URL'] = getenv('STORE_URL') ?: 'redis://' . getenv('STORE');
 
 use Symfony\Component\Cache\Adapter\RedisAdapter;

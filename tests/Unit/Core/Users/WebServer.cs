@@ -41,7 +41,7 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
         if (storeFails)
         {
             instance.NoteTrouble([KeyOf(cookie?.Id ?? framework.NewId(random))], hasFailed: true, TimeSpan.FromSeconds(1));
-            cookie = StepOf(Situation.StoreFails, "page").Cookie == "kept" ? cookie : null;
+            cookie = StepOf(Situation.StoreFails, "page").Cookie is "kept" or "{old}" ? cookie : null;
             return "error";
         }
 
