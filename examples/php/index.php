@@ -1,5 +1,11 @@
 <?php
-if (!session_start()) { // the store does not answer
+try {
+    $hasSession = session_start(); // false if the store's port is closed
+} catch (RedisException) { // an error reply or a timeout
+    $hasSession = false;
+}
+
+if (!$hasSession) {
     header_remove('Set-Cookie'); // strict mode replaces the user's session id, which is still good
     http_response_code(503);
     exit('Please try again in a minute.');

@@ -14,6 +14,23 @@ public sealed class FrameworkTests
     [Fact]
     public Task Users_of_PHP_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartPhpAsync);
 
+    /// <summary>phpredis then throws, and PHP has already made a new id.</summary>
+    [Fact]
+    public async Task Users_of_PHP_stay_logged_in_when_the_store_answers_with_errors()
+    {
+        await using KillableRedis store = new();
+        await store.StartAsync();
+        using ExampleApplication application = await ExampleApplication.StartPhpAsync(store.Address);
+        using Browser browser = new(application.Address);
+        Assert.Equal("ada 0", await browser.PressAsync("login"));
+
+        await store.AskAsync(0, "ACL", "SETUSER", "default", "resetkeys");
+        Assert.Equal("503", await browser.LoadAsync());
+        await store.AskAsync(0, "ACL", "SETUSER", "default", "allkeys");
+
+        Assert.Equal("ada 0", await browser.LoadAsync());
+    }
+
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Users_of_Express_stay_logged_in_when_the_store_is_killed() => StayLoggedInAsync(ExampleApplication.StartExpressAsync);
