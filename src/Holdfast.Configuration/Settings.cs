@@ -84,7 +84,7 @@ internal static class Settings
             "How often `relaxed` syncs the log to disk."),
         Create("storage.embedded.min_free_bytes", Bytes(0, 1L << 50),
             o => o.Storage.Embedded.MinFreeBytes, (o, v) => o.Storage.Embedded.MinFreeBytes = v,
-            "With less free space than this, writes are answered 507; reads and deletes go on."),
+            "With less free space than this, [new keys are refused](../storage/embedded.md#when-it-is-full); existing sessions go on."),
         Create("storage.embedded.max_bytes", Bytes(0, 1L << 50),
             o => o.Storage.Embedded.MaxBytes, (o, v) => o.Storage.Embedded.MaxBytes = v,
             "The size at which the store [acts as on a full disk](../storage/embedded.md#limit-its-size). At least 64MiB; 0 for no bound."),

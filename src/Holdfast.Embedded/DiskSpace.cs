@@ -56,38 +56,3 @@ internal static class DiskSpace
         }
     }
 }
-
-/// <summary>
-/// Refuses new values before the disk is full, so that deletes, compaction and the log always have space. The caller measures the free
-/// space.
-/// </summary>
-/// <param name="bound">Null for none.</param>
-internal sealed class DiskSpaceMonitor(long minFreeBytes, StoreBound? bound = null)
-{
-    /// <summary>Time between two checks of the filesystem.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
-
-    private TimeSpan _nextLook;
-    private bool _isDiskShort;
-
-    public bool RefusesValues { get; private set; }
-
-    /// <summary>Whether values are refused for <c>storage.embedded.max_bytes</c>.</summary>
-    public bool IsAtBound { get; private set; }
-
-    public bool IsDue(TimeSpan now) => now >= _nextLook;
-
-    /// <summary>
-    /// Takes the current free space. Returns true if <see cref="RefusesValues"/> has changed. Values are accepted again only at a sixteenth
-    /// above the limit. Otherwise a single compaction could switch the refusal on and off.
-    /// </summary>
-    public bool Update(long freeBytes, TimeSpan now)
-    {
-        _nextLook = now + Interval;
-        _isDiskShort = freeBytes < (_isDiskShort ? minFreeBytes + (minFreeBytes / 16) : minFreeBytes);
-        IsAtBound = bound is not null && bound.FreeBytes < (IsAtBound ? bound.MaxBytes / 16 : 0);
-        bool before = RefusesValues;
-        RefusesValues = _isDiskShort || IsAtBound;
-        return RefusesValues != before;
-    }
-}

@@ -191,7 +191,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         cancellationToken.ThrowIfCancellationRequested();
         string? writeProblem = _commitThread.IsFailing ? "writes to the disk fail"
             : _space.IsAtBound ? StoreBound.Reached
-            : _space.RefusesValues ? "too little free space" : null;
+            : _space.IsShort ? "too little free space" : null;
         return new(_reader.FindProblem() is { } readProblem ? StoreHealth.Unhealthy(writeProblem ?? readProblem)
             : writeProblem is null ? StoreHealth.Healthy : StoreHealth.Degraded(writeProblem));
     }
@@ -203,6 +203,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     public long SizeBytes => DiskSpace.SizeBytes(_directory.Path);
 
     internal FreeSpace Room { get; }
+
+    /// <summary>True while a shortage of space is the only problem of writes, and still spares the existing keys.</summary>
+    internal bool RefusesOnlyNewKeys => _space.Shortage == Shortage.NewKeys && !_commitThread.IsFailing;
 
     /// <summary>When the backup was made from which this store was restored; null if it was not.</summary>
     internal DateTimeOffset? RestoredBackupTime { get; }

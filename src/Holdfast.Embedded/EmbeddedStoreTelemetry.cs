@@ -81,12 +81,16 @@ internal static partial class Log
     [LoggerMessage(233, LogLevel.Warning, "{Path} is damaged in unused space, at byte {Offset}. The file is replaced. Check the disk")]
     public static partial void UnusedSpaceDamaged(ILogger logger, string path, long offset);
 
-    [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new values are refused, reads and deletes go on")]
+    [LoggerMessage(200, LogLevel.Warning, "Free space is below storage.embedded.min_free_bytes ({FreeBytes} bytes left): new keys are refused, so new logins fail")]
     public static partial void SpaceLow(ILogger logger, long freeBytes);
 
     [LoggerMessage(241, LogLevel.Warning,
-        "The store has reached storage.embedded.max_bytes: new values are refused, reads and deletes go on. Raise that setting, or shorten the TTLs")]
+        "The store has reached storage.embedded.max_bytes: new keys are refused, so new logins fail. Raise that setting, or shorten the TTLs")]
     public static partial void BoundReached(ILogger logger);
+
+    [LoggerMessage(242, LogLevel.Warning,
+        "Existing sessions have no room either: they are neither saved nor renewed, so active users expire. Reads and deletes go on")]
+    public static partial void NoRoomForSessions(ILogger logger);
 
     [LoggerMessage(201, LogLevel.Information, "Free space is back ({FreeBytes} bytes): new values are taken again")]
     public static partial void SpaceBack(ILogger logger, long freeBytes);
@@ -112,7 +116,7 @@ internal static partial class Log
     [LoggerMessage(209, LogLevel.Warning, "What a backup left that was cut off cannot be removed, and keeps room taken: {Reason}")]
     public static partial void LeftoversRemain(ILogger logger, string reason);
 
-    [LoggerMessage(210, LogLevel.Warning, "Other accounts of this machine had access to {Count} files and folders in {Folder}: it was removed")]
+    [LoggerMessage(210, LogLevel.Warning, "Other accounts of this machine had access to {Count} files and folders in {Folder}: that access was removed")]
     public static partial void AccessRemoved(ILogger logger, int count, string folder);
 
     [LoggerMessage(211, LogLevel.Information, "Encrypting the sessions of an earlier version: {Percent} % of {Bytes} bytes")]

@@ -19,6 +19,10 @@ internal sealed class CommitBatch(
 {
     private const int LargeCollectionBytes = 16 * 1024;
 
+    // A page may need a lock or the counter of a rate limit. Such a key is small and short-lived, so a shortage of space spares it.
+    private const int PassingKeyBytes = 128;
+    private const long PassingKeyLifeMs = 10 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>Each key that this batch has read or changed.</summary>
     private readonly Dictionary<SessionKey, Known> _entries = [];
     private readonly List<SessionKey> _changed = [];
@@ -50,13 +54,12 @@ internal sealed class CommitBatch(
 
     /// <summary>Adds all changes of a request, or none. Returns the request's result if the commit succeeds.</summary>
     /// <param name="request">Its keys and values must not change before <see cref="Finish"/>.</param>
-    /// <param name="refusesValues">True if there is too little space for values.</param>
-    public WriteResult Add(WriteRequest request, long nowMs, bool refusesValues)
+    public WriteResult Add(WriteRequest request, long nowMs, Shortage shortage)
     {
         _lastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
         try
         {
-            if (FindObstacle(request, nowMs, refusesValues) is { } obstacle)
+            if (FindObstacle(request, nowMs, shortage) is { } obstacle)
             {
                 return obstacle;
             }
@@ -224,7 +227,7 @@ internal sealed class CommitBatch(
     }
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
-    private WriteResult? FindObstacle(WriteRequest request, long nowMs, bool refusesValues)
+    private WriteResult? FindObstacle(WriteRequest request, long nowMs, Shortage shortage)
     {
         foreach (ref readonly Change change in request.Changes)
         {
@@ -245,9 +248,24 @@ internal sealed class CommitBatch(
             }
         }
 
-        return refusesValues && request.WritesValue
+        bool lacksRoom = shortage == Shortage.NewKeys ? AddsLastingKey(request, nowMs) : shortage == Shortage.AllValues && request.WritesValue;
+        return lacksRoom
             ? WriteResult.OutOfSpace(IsAtBound ? StoreBound.Reached : "free space is below storage.embedded.min_free_bytes")
             : null;
+    }
+
+    private bool AddsLastingKey(WriteRequest request, long nowMs)
+    {
+        foreach (ref readonly Change change in request.Changes)
+        {
+            bool isPassing = change.Value.Length <= PassingKeyBytes && change.EndsAtMs != 0 && change.EndsAtMs <= nowMs + PassingKeyLifeMs;
+            if (change.AddsData && !isPassing && !Find(change.Key, needsValue: false).State.IsLive(nowMs))
+            {
+                return true;
+            }
+        }
+
+        return request.Rewrites is not null;
     }
 
     /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>

@@ -136,7 +136,7 @@ internal sealed class CommitThread(
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (WriteRequest request in _taken)
         {
-            request.Outcome = batch.Add(request, nowMs, space.RefusesValues);
+            request.Outcome = batch.Add(request, nowMs, space.Shortage);
             _decided.Add(request);
         }
 
@@ -276,21 +276,30 @@ internal sealed class CommitThread(
     private void CheckSpace()
     {
         long free = freeBytes();
-        if (space.Update(free - reserve.MissingBytes, Now))
+        Shortage before = space.Shortage;
+        bool hasChanged = space.Update(free - reserve.MissingBytes, Now);
+        batch.IsAtBound = space.IsAtBound;
+        if (!hasChanged)
         {
-            batch.IsAtBound = space.IsAtBound;
-            if (space.IsAtBound)
-            {
-                Log.BoundReached(logger);
-            }
-            else if (space.RefusesValues)
-            {
-                Log.SpaceLow(logger, free);
-            }
-            else
-            {
-                Log.SpaceBack(logger, free);
-            }
+            return;
+        }
+
+        if (!space.IsShort)
+        {
+            Log.SpaceBack(logger, free);
+        }
+        else if (before == Shortage.None && space.IsAtBound)
+        {
+            Log.BoundReached(logger);
+        }
+        else if (before == Shortage.None)
+        {
+            Log.SpaceLow(logger, free);
+        }
+
+        if (space.RefusesValues)
+        {
+            Log.NoRoomForSessions(logger);
         }
     }
 
@@ -300,10 +309,10 @@ internal sealed class CommitThread(
     private void RefillReserve()
     {
         // With less space left, RocksDB would need the reserve again at once.
-        reserve.Refill(freeBytes() - DatabaseRecovery.NeededBytes, isShort: space.RefusesValues);
+        reserve.Refill(freeBytes() - DatabaseRecovery.NeededBytes, isShort: space.IsShort);
 
         // After a fault, the database may be read-only. RocksDB cannot change settings while reads run.
-        if (!space.RefusesValues && !reserve.IsInUse && recovery.Fault is null)
+        if (!space.IsDiskShort && !reserve.IsInUse && recovery.Fault is null)
         {
             using RocksDatabase? database = current.TryAcquire();
             database?.ResumeCompactions();

@@ -36,7 +36,7 @@ internal sealed class SpaceReclaimer(
     private bool _warnedOfClock;
     private bool _warnedOfRoom;
 
-    private bool IsShort => space.RefusesValues || folder.Reserve.IsInUse || recovery.IsOutOfSpace;
+    private bool IsShort => space.IsShort || folder.Reserve.IsInUse || recovery.IsOutOfSpace;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
 

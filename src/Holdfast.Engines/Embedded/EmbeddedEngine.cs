@@ -83,6 +83,12 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
         var status = EngineStatus.Of(storage);
+        if (status.Health == StatusHealth.Degraded && Store.RefusesOnlyNewKeys)
+        {
+            const string Remedy = "Give the store more room, or stop the client that 'holdfast top' names.";
+            status = status with { Summary = $"New logins fail, but existing sessions are served: {storage.Reason}. {Remedy}" };
+        }
+
         if (_scheduled?.Warning is { } warning)
         {
             status = status with { Warnings = [warning] };

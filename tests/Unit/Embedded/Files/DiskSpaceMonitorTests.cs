@@ -15,10 +15,28 @@ public sealed class DiskSpaceMonitorTests
     [InlineData(Bound - 1, true)]
     [InlineData(0L, true)]
     [InlineData(long.MaxValue, false)]
-    public void Values_are_refused_below_the_bound(long freeBytes, bool refused)
+    public void New_keys_are_refused_below_the_bound(long freeBytes, bool refused)
     {
         Assert.Equal(refused, Update(freeBytes));
-        Assert.Equal(refused, _guard.RefusesValues);
+        Assert.Equal(refused, _guard.IsShort);
+    }
+
+    [Fact]
+    public void Existing_keys_may_use_half_of_the_rest()
+    {
+        (long Free, Shortage Expected)[] steps =
+        [
+            (Bound / 2, Shortage.NewKeys),
+            ((Bound / 2) - 1, Shortage.AllValues),
+            (Bound / 2, Shortage.AllValues),
+            ((Bound / 2) + (Bound / 16), Shortage.NewKeys),
+        ];
+
+        Assert.All(steps, step =>
+        {
+            Update(step.Free);
+            Assert.Equal(step.Expected, _guard.Shortage);
+        });
     }
 
     [Fact]
@@ -32,15 +50,15 @@ public sealed class DiskSpaceMonitorTests
     }
 
     [Fact]
-    public void Values_are_taken_again_a_sixteenth_above_the_bound()
+    public void New_keys_are_taken_again_a_sixteenth_above_the_bound()
     {
         Update(Bound - 1);
 
         Assert.False(Update(Bound));
         Assert.False(Update(Bound + (Bound / 16) - 1));
-        Assert.True(_guard.RefusesValues);
+        Assert.True(_guard.IsShort);
         Assert.True(Update(Bound + (Bound / 16)));
-        Assert.False(_guard.RefusesValues);
+        Assert.False(_guard.IsShort);
     }
 
     [Fact]
