@@ -10,6 +10,9 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
 {
     private static readonly string[] s_flushes = ["FLUSHDB", "FLUSHALL"];
 
+    /// <summary>What HTTP offers too.</summary>
+    private static readonly string[] s_overHttp = ["GET", "SET", "DEL"];
+
     private readonly Dictionary<string, (RedisLine Line, RedisUserLine Rules)> _users = [];
     private readonly Dictionary<string, string> _renamed = [];
     private RedisLine? _flushTurnedOff;
@@ -128,6 +131,8 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
                 ? $"{place}: Holdfast cannot honour this: no user can log in. Give one 'on' and a password"
             : options.Service.ServesHttp && users.Exists(user => user.Caller.Commands is not null)
                 ? $"{place}: Holdfast cannot honour this: its rules for commands would not hold over HTTP. Turn http.enabled off, or use access.file"
+            : options.Service.ServesHttp && s_overHttp.FirstOrDefault(_renamed.ContainsKey) is { } renamed
+                ? $"rename-command {renamed}: Holdfast cannot honour this: HTTP would still offer that command. Turn http.enabled off, or remove that line"
             : null;
     }
 }

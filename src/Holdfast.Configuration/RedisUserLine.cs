@@ -44,7 +44,9 @@ internal sealed class RedisUserLine
 
     /// <summary>Whether the user may do all that the holder of <c>requirepass</c> may.</summary>
     public bool HasAllRights =>
-        User?.Caller is { Commands: null, Prefixes: [[], ..] } caller && caller.Rights == Passwords.Holder.Rights;
+        User?.Caller is { Commands: null, Prefixes: [[], ..] } caller
+        && caller.Rights == Passwords.Holder.Rights
+        && _channels.Contains(All);
 
     /// <summary>Returns the user's only password, if its text is known. An empty one is left out, because as a setting it would open the store.</summary>
     /// <param name="known">The value of <c>requirepass</c>. <c>CONFIG REWRITE</c> writes its hash into the line.</param>
@@ -157,24 +159,12 @@ internal sealed class RedisUserLine
             );
         }
 
-        // In Holdfast, the prefixes of the keys also hold for the channels.
-        var coversKeys = _keys.TrueForAll(key =>
-            _channels.Exists(channel =>
-                channel is [.. var prefix, '*'] && key.Prefix.StartsWith(prefix, StringComparison.Ordinal)
-            )
-        );
-        if (_channels.Count > 0 && !coversKeys)
-        {
-            throw Refuse(
-                "a caller's key prefixes also hold for its channels. Give the user &*, the patterns of its keys, or no channel"
-            );
-        }
-
         List<string> commands = _channels.Count > 0 ? _commands : [.. _commands, "-@pubsub"];
         var rights = _keys.Exists(key => !key.MayWrite) ? Rights.Read | Rights.List : Passwords.Holder.Rights;
         return new(Name, rights, [.. _keys.Select(key => Encoding.UTF8.GetBytes(key.Prefix)).OrderBy(prefix => prefix.Length)])
         {
             Commands = commands is ["+@all"] ? null : new(commands),
+            Channels = [.. _channels.Select(Encoding.UTF8.GetBytes)],
         };
     }
 }

@@ -24,6 +24,9 @@ internal sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> 
     /// <summary>Null if it may send every command for which it has the rights.</summary>
     public CommandRules? Commands { get; init; }
 
+    /// <summary>The patterns of the channels of a user of a <c>redis.conf</c>. Null if the prefixes also hold for channels.</summary>
+    public IReadOnlyList<byte[]>? Channels { get; init; }
+
     /// <summary>Returns those of the needed rights that the caller does not have for a key.</summary>
     public Rights FindMissing(Rights needed, ReadOnlySpan<byte> key)
     {

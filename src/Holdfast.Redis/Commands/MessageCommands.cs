@@ -75,7 +75,7 @@ internal static class MessageCommands
         return Reply.Strings(
             from channel in channels
             where pattern?.Matches(channel with { Kind = TopicKind.Channel }) is not false
-            where caller is null || caller.FindMissing(Rights.List, channel.Name.Span) == Rights.None
+            where caller is null || ChannelRights.FindMissing(caller, Rights.List, channel) == Rights.None
             select channel.Name
         );
     }

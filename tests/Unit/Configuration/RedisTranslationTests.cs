@@ -26,7 +26,6 @@ public sealed class RedisTranslationTests
     [InlineData("--replicaof hunter2 6379", "replicaof: Holdfast cannot honour")]
     [InlineData("--user default on >hunter2 ~a*b &* +@all", "a prefix with one *")]
     [InlineData("--user default on >hunter2 ~a* %R~b* +@all", "a user of their own")]
-    [InlineData("--user default on >hunter2 ~* &news +@all", "also hold for its channels")]
     [InlineData("--user default on >hunter2 (~* +get)", "a selector")]
     [InlineData("--user default on >hunter2 ~* +@all -@dangerus", "a category")]
     [InlineData("--user default on #hunter2 ~* +@all", "64 hexadecimal")]
@@ -183,11 +182,23 @@ public sealed class RedisTranslationTests
     public void An_empty_standard_input_is_not_silent() =>
         Assert.StartsWith("standard input: is empty", Assert.Single(Load(["-"]).Warnings), StringComparison.Ordinal);
 
-    private static LoadedConfiguration Load(string[] arguments) =>
+    [Theory]
+    [InlineData("--rename-command get hidden")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -get")]
+    public void HTTP_cannot_get_around_a_rule_for_commands(string line)
+    {
+        Assert.Empty(Load(line.Split(' ')).Errors);
+
+        var errors = Load(line.Split(' '), new() { ["HOLDFAST__HTTP__ENABLED"] = "true" }).Errors;
+
+        Assert.Contains("Turn http.enabled off", Assert.Single(errors), StringComparison.Ordinal);
+    }
+
+    private static LoadedConfiguration Load(string[] arguments, Dictionary<string, string>? variables = null) =>
         ConfigurationLoader.Load(
             "built-in",
             ContainerDefaults.OpenBuiltIn,
-            new Dictionary<string, string>(),
+            variables ?? [],
             isContainer: true,
             redis: new(new(arguments), isContainer: true)
         );

@@ -28,9 +28,19 @@ public sealed class HardenedConfigurationTests
         "CLIENT ID",
         "CLIENT LIST",
         "PUBLISH sess:news 1",
+        "PUBLISH chat 1",
         "EVAL return(redis.call('keys','sess:*')) 0",
         "EVAL return(redis.call('find','sess:*')) 0",
         "SCAN 0", // the last one, because Holdfast closes the connection if it refuses a scan
+    ];
+
+    private static readonly string[] s_subscriptions =
+    [
+        "SUBSCRIBE chat",
+        "SUBSCRIBE __keyevent@0__:del",
+        "PSUBSCRIBE sess:*",
+        "PSUBSCRIBE sess:a*",
+        "PSUBSCRIBE __keyevent*",
     ];
 
     [Theory]
@@ -41,6 +51,8 @@ public sealed class HardenedConfigurationTests
     [InlineData("user default off\nuser app on >apps ~sess:* &* -@all +@read +@write +@connection -@admin -del")]
     [InlineData("requirepass secret\nuser app on >apps %R~sess:* +@all -@admin -client|id")]
     [InlineData("user app on >apps ~sess:* +get +set +ping")]
+    [InlineData("user default on >secret ~sess:* &ch?t +@all\nuser app on >apps ~sess:* &* +@all")]
+    [InlineData("user default on >secret ~* &sess:* +@all")]
     [InlineData("user default on > ~* &* +@all")]
     [InlineData("user default on nopass ~sess:* +@fast\nuser app on nopass ~* &* +@all")]
     [InlineData("rename-command CONFIG hidden\nrename-command KEYS find\nrename-command DEBUG \"\"\nrename-command DEL ''")]
@@ -106,6 +118,14 @@ public sealed class HardenedConfigurationTests
                 {
                     allowed.Add($"{login}: {command}");
                 }
+            }
+
+            // Each on a connection of its own, because a subscriber takes no other commands.
+            foreach (var subscription in s_subscriptions)
+            {
+                await using var subscriber = await RedisSocket.ConnectAsync(new Uri($"unix://{socket}"));
+                await subscriber.AskAsync(login.Split(' '));
+                allowed.Add($"{login}: {subscription} {(await subscriber.AskAsync(subscription.Split(' ')))[0]}");
             }
         }
 
