@@ -97,6 +97,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             time.GetElapsedTime(command.Started, ended),
             command.HasWaited
         );
+        CountErrors(call, reply);
         CommandTracing.End(command.Span, outcome);
         return reply;
     }
@@ -108,6 +109,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         client.Pending.Spoil();
         var (outcome, reply) = Fail(client, error);
         Count(null, Operation.None, outcome, TimeSpan.Zero);
+        server.ErrorReplies.Count(reply);
         return reply;
     }
 
@@ -177,6 +179,16 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         }
 
         return (error.Outcome, Reply.Error(error.Message));
+    }
+
+    /// <summary>The reply of EXEC has the errors of its commands.</summary>
+    private void CountErrors(Call call, in Reply reply)
+    {
+        server.ErrorReplies.Count(reply);
+        foreach (var queued in call.Command?.Has(Traits.EndsTransaction) is true ? reply.Items : [])
+        {
+            server.ErrorReplies.Count(queued);
+        }
     }
 
     /// <param name="hasWaited">Such a command was counted as a request when it began to wait.</param>

@@ -69,10 +69,6 @@ internal sealed class CommandMetrics
     public long ReadErrors(Command command) =>
         Enumerable.Range((command.Index * s_results.Length) + 1, s_results.Length - 1).Sum(_counts.Read);
 
-    /// <summary>How often any command was answered with an error, also an unknown one.</summary>
-    public long ReadErrors() =>
-        Enumerable.Range(0, s_names.Length * s_results.Length).Where(cell => cell % s_results.Length > 0).Sum(_counts.Read);
-
     /// <summary>The time of all calls of a command, with their waits for the storage.</summary>
     public TimeSpan ReadTime(Command command) => TimeSpan.FromTicks(_ticks.Read(command.Index));
 

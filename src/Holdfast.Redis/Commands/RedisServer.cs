@@ -32,6 +32,8 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CommandNames Names { get; } = new(sessions.RenamedCommands);
 
+    public ErrorCounts ErrorReplies { get; } = new();
+
     public CounterRate CommandRate { get; } = new();
 
     public CounterRate InputRate { get; } = new();

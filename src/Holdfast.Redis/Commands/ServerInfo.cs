@@ -30,6 +30,7 @@ internal static class ServerInfo
         new("Replication", Replication),
         new("CPU", Processor),
         new("Commandstats", CommandStats, IsDefault: false),
+        new("Errorstats", ErrorStats),
         new("Cluster", _ => ["cluster_enabled:0"]),
     ];
 
@@ -167,7 +168,7 @@ internal static class ServerInfo
             Invariant($"pubsub_channels:{subscriptions.CountTopics(TopicKind.Channel)}"),
             Invariant($"pubsub_patterns:{subscriptions.CountTopics(TopicKind.Pattern)}"),
             "latest_fork_usec:0",
-            Invariant($"total_error_replies:{server.Metrics.ReadErrors()}"),
+            Invariant($"total_error_replies:{server.ErrorReplies.ByCode.Sum(code => code.Value)}"),
         ];
     }
 
@@ -202,6 +203,9 @@ internal static class ServerInfo
         select Invariant(
             $"cmdstat_{command.Name.ToLowerInvariant()}:calls={calls},usec={time:F0},usec_per_call={time / calls:F2}"
         ) + Invariant($",rejected_calls=0,failed_calls={server.Metrics.ReadErrors(command)}");
+
+    private static IEnumerable<string> ErrorStats(RedisServer server) =>
+        server.ErrorReplies.ByCode.Select(code => Invariant($"errorstat_{code.Key}:count={code.Value}"));
 
     /// <summary>Some clients connect only if INFO succeeds. So a count that fails is a line, and not an error or an empty database.</summary>
     /// <remarks>Tools take each line of this section for a database, and need all three parts. In Redis, an unknown average is 0.</remarks>

@@ -138,6 +138,11 @@ public sealed class ToolCommandTests
             await other.AskAsync("ECHO", new string('x', 10_000));
             await other.AskAsync("MADEUP");
             await other.AskAsync("GET");
+            await other.AskAsync("EVAL", "return redis.error_reply('hunter2 is no code')", "0");
+            foreach (var command in (string[])["MULTI", "SET text a", "HSET text a 1", "EXEC"])
+            {
+                await AskAsync(other, command);
+            }
         }
 
         await Eventually.TrueAsync(
@@ -150,7 +155,8 @@ public sealed class ToolCommandTests
         Assert.True(Field(before, "total_net_input_bytes") > 10_000 && Field(before, "total_net_output_bytes") > 10_000, before);
         Assert.Equal("*2\r\n$4\r\nINFO\r\n$5\r\nstats\r\n".Length, Growth("total_net_input_bytes"));
         Assert.Equal(before.Length, Growth("total_net_output_bytes"));
-        Assert.Equal(2, Field(after, "total_error_replies"));
+        Assert.Equal(4, Field(after, "total_error_replies"));
+        Assert.Contains("\nerrorstat_ERR:count=3\r\nerrorstat_WRONGTYPE:count=1\r\n", await client.AskAsync("INFO"));
 
         long Growth(string name) => Field(after, name) - Field(before, name);
     }
@@ -200,7 +206,7 @@ public sealed class ToolCommandTests
     }
 
     [Theory]
-    [InlineData("INFO", "Server Clients Memory Persistence Stats Replication CPU Cluster")]
+    [InlineData("INFO", "Server Clients Memory Persistence Stats Replication CPU Errorstats Cluster")]
     [InlineData("INFO REPLICATION commandstats keyspace", "Replication Commandstats")]
     [InlineData("INFO madeup", "")]
     public async Task Info_has_the_sections_that_were_asked_for_and_a_plain_store_has_no_keyspace(string command, string sections)
