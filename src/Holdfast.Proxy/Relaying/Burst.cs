@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Proxying;
@@ -8,6 +9,8 @@ namespace Holdfast.Proxy.Relaying;
 /// <summary>The commands of one client that have arrived together, and have no reply yet.</summary>
 internal sealed class Burst
 {
+    private const int LibraryBytes = 32;
+
     private readonly List<Request> _requests = [];
     private int _answered;
 
@@ -60,8 +63,16 @@ internal sealed class Burst
     /// <summary>Whether this burst or an earlier one has had a command about subscriptions.</summary>
     public bool UsesSubscriptions { get; private set; }
 
+    /// <summary>The start of the last name in a <c>CLIENT SETINFO LIB-NAME</c>. It is also known if that command gets no reply.</summary>
+    public string? SentLibrary { get; private set; }
+
     public void Add(Request request)
     {
+        if (request is { Name: "CLIENT", Arguments: { Count: 4 } words } && words.Is(1, "SETINFO"u8) && words.Is(2, "LIB-NAME"u8))
+        {
+            SentLibrary = Encoding.Latin1.GetString(words[3].Span[..Math.Min(words[3].Length, LibraryBytes)]);
+        }
+
         _requests.Add(request);
         UsesSubscriptions |= request.Command?.Has(Traits.Subscribes) is true;
     }

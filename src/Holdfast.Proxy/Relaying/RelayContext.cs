@@ -92,11 +92,7 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
 
     public void Dispose()
     {
-        if (HasSentLogin)
-        {
-            _departure.ReportHangUp(Client.Handshake.LibraryName);
-        }
-
+        _departure.ReportHangUp(Burst.SentLibrary);
         Client.Dispose();
         _departure.Dispose();
     }

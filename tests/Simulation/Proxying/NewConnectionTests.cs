@@ -60,6 +60,28 @@ public sealed class NewConnectionTests
             Assert.StartsWith(reply, heard, StringComparison.Ordinal);
         });
 
+    [Theory]
+    [InlineData("CLIENT SETINFO LIB-NAME redis-py", "redis-py hung up")]
+    [InlineData("AUTH hunter2", "a client hung up")]
+    public void The_status_counts_a_client_that_hangs_up_in_its_handshake(string first, string cause) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            site.Instances[0].Kill();
+            var python = proxy.Connect();
+
+            await python.SendAsync(RedisSocket.Encode(first.Split(' ')));
+            await site.PassAsync(5);
+            await python.DisposeAsync();
+            await site.PassAsync(1);
+
+            Assert.StartsWith(
+                cause,
+                Assert.Single(proxy.Services.Refusals.ReadSince(default)).Refusal.Cause,
+                StringComparison.Ordinal
+            );
+        });
+
     [Fact]
     public void The_status_names_the_library_of_a_client_that_hangs_up() =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
