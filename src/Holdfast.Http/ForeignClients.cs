@@ -8,7 +8,9 @@ internal static class ForeignClients
     /// <summary>Returns null for a request of any other client. Call this only for a path that Holdfast does not have.</summary>
     public static Refusal? Recognize(HttpRequest request) =>
         request
-            .Headers.Select(header => ForeignProtocols.FindHttp($"{header.Key}: {header.Value}"))
+            .Headers.Select(header => $"{header.Key}: {header.Value}")
+            .Prepend($"{request.Method} {request.Path} {request.Protocol}")
+            .Select(ForeignProtocols.FindHttp)
             .FirstOrDefault(found => found is not null);
 
     public static Task RefuseAsync(HttpContext context, Refusal refusal, Refusals refusals)

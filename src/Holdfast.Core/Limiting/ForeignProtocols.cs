@@ -6,7 +6,7 @@ namespace Holdfast.Limiting;
 /// <summary>Recognises the clients of other session stores, so that the operator learns why they fail. Holdfast serves none of them.</summary>
 internal static class ForeignProtocols
 {
-    private const string UseRedis = "Let the application use its session store for Redis.";
+    private const string UseRedis = "Switch the application to its Redis session store.";
 
     /// <summary>The operations OP_QUERY and OP_MSG, with which a driver of MongoDB begins.</summary>
     private static readonly int[] s_mongoOperations = [2004, 2013];
@@ -14,6 +14,9 @@ internal static class ForeignProtocols
     /// <summary>Those that are no commands of Redis.</summary>
     private static readonly string[] s_memcachedCommands =
         "add cas delete flush_all gat gats gets md mg mn ms stats version".Split(' ');
+
+    /// <summary>Its client can turn its own headers off.</summary>
+    private static readonly string[] s_upstashLines = ["Upstash-", "POST /pipeline ", "POST /multi-exec "];
 
     private static readonly Refusal s_memcached = Of("it is the protocol of Memcached", UseRedis);
     private static readonly Refusal s_mongo = Of("it is the protocol of MongoDB", UseRedis);
@@ -24,6 +27,11 @@ internal static class ForeignProtocols
         "Replace that client with one for Redis, such as node-redis or redis-py, and give it the address of the Redis port."
     );
 
+    private static readonly Refusal s_https = Of(
+        "it is HTTPS, perhaps for the REST API of Upstash or for DynamoDB",
+        "This port takes only clients for Redis, such as node-redis or redis-py."
+    );
+
     /// <summary>Looks at the start of a request that may have no line end. Returns null for an unknown protocol, or too few bytes.</summary>
     public static Refusal? FindBinary(ReadOnlySpan<byte> start) =>
         start switch
@@ -31,6 +39,7 @@ internal static class ForeignProtocols
             [0x80, _, _, _, _, 0, 0, 0, ..] => s_memcached, // the magic byte of a request, then no data type and no bucket
             [_, _, _, 0, _, _, _, _, 0, 0, 0, 0, _, _, _, _, ..]
                 when s_mongoOperations.Contains(BinaryPrimitives.ReadInt32LittleEndian(start[12..])) => s_mongo,
+            [0x16, 0x03, ..] when start.IndexOf("\bhttp/1.1"u8) > 0 => s_https, // a greeting of TLS that offers this protocol
             _ => null,
         };
 
@@ -46,10 +55,10 @@ internal static class ForeignProtocols
         static bool IsNumber(ReadOnlyMemory<byte> word) => !word.Span.ContainsAnyExceptInRange((byte)'0', (byte)'9');
     }
 
-    /// <summary>Looks at one header of an HTTP request, as <c>Name: value</c>.</summary>
-    public static Refusal? FindHttp(string header) =>
-        header.StartsWith("Upstash-", StringComparison.OrdinalIgnoreCase) ? s_upstash
-        : header.StartsWith("X-Amz-Target: DynamoDB", StringComparison.OrdinalIgnoreCase) ? s_dynamo
+    /// <summary>Looks at the first line of an HTTP request, or at one header, as <c>Name: value</c>.</summary>
+    public static Refusal? FindHttp(string line) =>
+        s_upstashLines.Any(start => line.StartsWith(start, StringComparison.OrdinalIgnoreCase)) ? s_upstash
+        : line.StartsWith("X-Amz-Target: DynamoDB", StringComparison.OrdinalIgnoreCase) ? s_dynamo
         : null;
 
     /// <summary>A scanner of ports sends the same bytes, so none of these changes the state.</summary>

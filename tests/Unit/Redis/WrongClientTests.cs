@@ -10,6 +10,8 @@ public sealed class WrongClientTests
 {
     [Theory]
     [InlineData("POST /pipeline HTTP/1.1\r\nHost: x\r\nUpstash-Encoding: base64\r\n\r\n", "Upstash")]
+    [InlineData("POST /pipeline HTTP/1.1\r\nAuthorization: Bearer hunter2\r\n\r\n", "Upstash")]
+    [InlineData("\u0016\u0003\u0001\0\u0020\u0001hunter2\0\u0010\bhttp/1.1", "Upstash")]
     [InlineData("POST / HTTP/1.1\r\nx-amz-target: DynamoDB_20120810.GetItem\r\n\r\n", "DynamoDB")]
     [InlineData("set hunter2 0 1440 2\r\nin\r\n", "Memcached")]
     [InlineData("gets hunter2\r\n", "Memcached")]
@@ -34,7 +36,7 @@ public sealed class WrongClientTests
     public async Task On_the_HTTP_port_the_client_of_Upstash_gets_an_error_that_it_shows()
     {
         await using var server = await EmbeddedServer.StartAsync();
-        using HttpClient http = new() { DefaultRequestHeaders = { { "Upstash-Encoding", "base64" } } };
+        using HttpClient http = new();
         using StringContent command = new("""[["get","hunter2"]]""");
 
         using var response = await http.PostAsync(new Uri(server.Server.Address, "/pipeline"), command);
