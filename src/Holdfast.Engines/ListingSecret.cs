@@ -20,7 +20,7 @@ internal static class ListingSecret
     public static string DescribeOwn(string file, bool isReplaced) =>
         isReplaced
             ? $"The earlier secret for listing, {file}, still lies beside the data. "
-                + $"Delete it when the status says that no key needs {PreviousSetting}, or at once if {Setting} is a copy of it."
+                + $"Delete it when no key needs it, or at once if {Setting} is a copy of it."
             : $"The secret for listing is {file}, so whoever has this folder can read the sessions, as with Redis. "
                 + $"Backups leave it out. To move it, set {Setting} to a new secret elsewhere.";
 

@@ -31,6 +31,9 @@ internal sealed class StatusReader(
         service.Time
     );
 
+    /// <summary>Whether <c>listing.previous_key_file</c> is set.</summary>
+    public required bool NamesPreviousKey { private get; init; }
+
     public required Func<List<Usage>> ReadPasswords { private get; init; }
 
     public required Func<List<Usage>> ReadPorts { private get; init; }
@@ -53,7 +56,7 @@ internal sealed class StatusReader(
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
                 .. StorageFindings.OfMove(move, mover.Health, mover.RecentFailure),
                 .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
-                .. ListingFindings.Of(names?.Report),
+                .. ListingFindings.Of(names?.Report, NamesPreviousKey),
                 .. ClientFindings.OfUsers(users),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),

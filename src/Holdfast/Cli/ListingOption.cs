@@ -83,14 +83,16 @@ internal static class ListingOption
     }
 
     /// <summary>A sentence for the start; null if listing does not concern this server.</summary>
-    public static string? Describe(HoldfastOptions options, IEngine engine, bool isContainer) =>
+    public static string? Describe(ParseResult parsed, HoldfastOptions options, IEngine engine) =>
         options.ListingKeyFile switch
         {
             _ when !options.Redis.HasListener || !CanList(engine) => null,
             null when engine.Capabilities.DataFolder?.OwnSecret is { } own =>
                 $"on. {ListingSecret.DescribeOwn(own, isReplaced: false)}",
-            null when isContainer =>
+            null when ConfigCommand.IsContainer(parsed) =>
                 $"off: for SCAN and KEYS, set HOLDFAST__LISTING__KEY_FILE={ImageFolder}/listing.key, and mount a volume at {ImageFolder}",
+            null when parsed.GetResult(RedisServerOption.Option) is not null =>
+                $"off: for SCAN and KEYS, put --listing before --redis-server. That creates a secret, and sets {ListingSecret.Setting}",
             null => "off: add --listing if your application sends SCAN or KEYS, as to end all sessions or to clear a cache",
             var file =>
                 $"on: keep {file} out of the backups{(engine.Capabilities.IsShared ? ", and give it to all instances" : "")}",

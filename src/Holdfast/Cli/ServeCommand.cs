@@ -133,7 +133,7 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  Sentinel       {sentinel} ({options.Redis.SentinelName})");
         }
 
-        if (ListingOption.Describe(options, engine, ConfigCommand.IsContainer(parsed)) is { } listing)
+        if (ListingOption.Describe(parsed, options, engine) is { } listing)
         {
             console.MarkupLineInterpolated($"  listing        {listing}");
         }

@@ -313,6 +313,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _engine, doors.Sessions, _health, sessions, mover, _peers, _names, () => _canary?.Report() ?? CanaryReport.None,
             () => _kestrel.FindLockout(needsLogin: _access is not null))
         {
+            NamesPreviousKey = _options.PreviousListingKeyFile is not null,
             ReadPasswords = doors.ReadPasswordUsage,
             ReadPorts = _kestrel.ReadUsage,
             FindConfigurationProblems = () => _files.Findings.Concat(AccessFindings.Of(_access is { AdmitsNobody: true }, _options)),
