@@ -28,7 +28,7 @@ internal static partial class Log
     [LoggerMessage(
         4,
         LogLevel.Warning,
-        "The login of a Blazor tab could not be checked, so the tab stays logged in for now. See 'holdfast status'"
+        "The login of a Blazor tab or a SignalR connection could not be checked, so it stays logged in for now. See 'holdfast status'"
     )]
     public static partial void TabNotChecked(this ILogger logger, Exception failure);
 
@@ -59,4 +59,35 @@ internal static partial class Log
         "A page's new ticket was dropped, because its login has ended meanwhile, or another page has just replaced its cookie"
     )]
     public static partial void TicketDropped(this ILogger logger);
+
+    [LoggerMessage(9, LogLevel.Warning, "A connection to Holdfast was silent while a new one answered, so it was replaced")]
+    public static partial void ConnectionReplaced(this ILogger logger);
+
+    [LoggerMessage(
+        10,
+        LogLevel.Warning,
+        "A user's logins were beyond limits.max_value_bytes of Holdfast, so the least recently used were ended. Each user now has {Bytes} bytes. Raise that setting, or store smaller tickets"
+    )]
+    public static partial void IndexTooLarge(this ILogger logger, long bytes);
+
+    [LoggerMessage(
+        11,
+        LogLevel.Warning,
+        "The scheme's TicketDataFormat ignores purposes, so its DataProtectionProvider encrypts the logins. Applications that share the cookie must share that provider and the scheme's name too, or a logout holds in only one of them"
+    )]
+    public static partial void FormatNotUsed(this ILogger logger);
+
+    [LoggerMessage(
+        12,
+        LogLevel.Warning,
+        "The transformation of claims has failed for a new ticket. If it adds the user's id, Logins finds this login only by the id in the ticket"
+    )]
+    public static partial void NotTransformed(this ILogger logger, Exception failure);
+
+    [LoggerMessage(
+        13,
+        LogLevel.Warning,
+        "Holdfast has no room to list this site, so 'holdfast sessions end --user' and applications that share the cookie may miss its logins. See 'holdfast status'"
+    )]
+    public static partial void SiteNotListed(this ILogger logger, Exception failure);
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.AspNetCore.Storage;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -11,22 +12,20 @@ using Microsoft.Extensions.Options;
 namespace Holdfast.AspNetCore.Cookies;
 
 /// <summary>Puts the package's parts into one cookie scheme, whether the site adds that scheme earlier or later.</summary>
-internal sealed class CookieSetup(LoginOptions login, string connection, IServiceProvider services)
-    : IPostConfigureOptions<CookieAuthenticationOptions>,
-        IDisposable
+/// <remarks>The parts go into a copy of the finished options. So no later code of the site can replace one of them.</remarks>
+internal sealed class CookieSetup(LoginOptions login, string connection, IServiceProvider services) : IDisposable
 {
-    private readonly Connection _connection = new(connection, services.GetRequiredService<ILoggerFactory>());
+    private readonly Connection _connection = new(connection, LoginIndex.Prefix, services.GetRequiredService<ILoggerFactory>());
 
-    public TicketStore Store =>
-        Cookies.SessionStore as TicketStore
-        ?? throw new InvalidOperationException(
-            $"Other code has replaced the SessionStore of the scheme '{Scheme}'. Call AddHoldfastLogins after that code."
-        );
+    /// <summary>The site gets new options when its configuration is reloaded.</summary>
+    private readonly ConditionalWeakTable<CookieAuthenticationOptions, CookieAuthenticationOptions> _copies = [];
 
-    private string Scheme => Choose(OptionsOf<AuthenticationOptions>(), login).Name;
+    public string Scheme => field ??= Choose(OptionsOf<AuthenticationOptions>(), login).Name;
 
-    private CookieAuthenticationOptions Cookies =>
-        services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Scheme);
+    public CookieAuthenticationOptions Cookies =>
+        _copies.GetValue(services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Scheme), CopyWithParts);
+
+    public TicketStore Store => (TicketStore)Cookies.SessionStore!;
 
     public static void ReplaceHandler(AuthenticationOptions schemes, LoginOptions login)
     {
@@ -39,33 +38,12 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
                 );
     }
 
-    public void PostConfigure(string? name, CookieAuthenticationOptions options)
-    {
-        if (name != Scheme)
-        {
-            return;
-        }
-
-        var protection = services.GetRequiredService<IDataProtectionProvider>();
-        new PostConfigureCookieAuthenticationOptions(protection).PostConfigure(name, options);
-
-        // Sites share the logins of a user exactly if they share cookies. With a provider of its own, a scheme has no known site.
-        var site =
-            options.DataProtectionProvider == protection ? OptionsOf<DataProtectionOptions>().ApplicationDiscriminator : null;
-        UserNames names = new(site, name, OptionsOf<IdentityOptions>().ClaimsIdentity.UserIdClaimType);
-        Seals seals = new(options.DataProtectionProvider!.CreateProtector("Holdfast.AspNetCore", name));
-        OldCookies old = new(options.TicketDataFormat, options.SessionStore);
-        LoginIndex index = new(_connection, options.TimeProvider ?? services.GetRequiredService<TimeProvider>());
-        TicketStore store = new(index, names, seals, old, login, services.GetRequiredService<IHttpContextAccessor>());
-
-        options.SessionStore = store;
-        options.TicketDataFormat = new KeyFormat(name, seals, options.TicketDataFormat);
-        options.CookieManager = new CookieWriter(store, options.CookieManager);
-    }
-
     /// <summary>The end of all logins must outlast every old cookie, whose age the site may have chosen freely.</summary>
     public StartCheck CreateStartCheck() =>
-        new(_connection, LoginIndex.Prefix, LoginIndex.TtlFor(Store.TakesOver ? TimeSpan.MaxValue : Cookies.ExpireTimeSpan));
+        new(_connection, LoginIndex.TtlFor(Store.Users.TakesOver ? TimeSpan.MaxValue : Cookies.ExpireTimeSpan))
+        {
+            Afterwards = () => Store.Users.Sites.JoinAsync(LoginIndex.ExpiryAfter(Store.Index.Now, Cookies.ExpireTimeSpan)),
+        };
 
     public void Dispose() => _connection.Dispose();
 
@@ -77,6 +55,39 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
             : throw new InvalidOperationException(
                 "AddHoldfastLogins finds no cookie scheme to use. Add one with AddCookie or Identity, and name it in LoginOptions.Scheme."
             );
+    }
+
+    /// <summary>It also copies the options that a later ASP.NET Core adds.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    private static extern object ShallowCopy(object original);
+
+    private CookieAuthenticationOptions CopyWithParts(CookieAuthenticationOptions original)
+    {
+        // Stored logins depend on this name. Only the list of sites tells which names belong together.
+        var hasUsualProvider = original.DataProtectionProvider == services.GetRequiredService<IDataProtectionProvider>();
+        var site = hasUsualProvider ? OptionsOf<DataProtectionOptions>().ApplicationDiscriminator : null;
+        UserNames names = new(site, Scheme, OptionsOf<IdentityOptions>().ClaimsIdentity.UserIdClaimType);
+
+        var format = original.TicketDataFormat;
+        Seals seals = new(
+            original.DataProtectionProvider!.CreateProtector("Holdfast.AspNetCore", Scheme),
+            format,
+            _connection.Logger
+        );
+        LoginIndex index = new(_connection, original.TimeProvider ?? services.GetRequiredService<TimeProvider>());
+        UserLogins users = new(index, names, seals, login);
+        TicketStore store = new(
+            users,
+            new(format, original.SessionStore),
+            login,
+            services.GetRequiredService<IHttpContextAccessor>()
+        );
+
+        var copy = (CookieAuthenticationOptions)ShallowCopy(original);
+        copy.SessionStore = store;
+        copy.TicketDataFormat = new KeyFormat(Scheme, seals, format);
+        copy.CookieManager = new CookieWriter(store, original.CookieManager);
+        return copy;
     }
 
     private T OptionsOf<T>()

@@ -3,16 +3,12 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Holdfast.AspNetCore.Cookies;
 
 /// <summary>Tells the <see cref="TicketStore"/> of a sign-in and a sign-out. ASP.NET Core reports them like a renewal and an expiry.</summary>
-internal sealed class LoginHandler(
-    IOptionsMonitor<CookieAuthenticationOptions> options,
-    ILoggerFactory loggers,
-    UrlEncoder encoder
-) : CookieAuthenticationHandler(options, loggers, encoder)
+internal sealed class LoginHandler(HandlerOptions options, ILoggerFactory loggers, UrlEncoder encoder)
+    : CookieAuthenticationHandler(options, loggers, encoder)
 {
     private TicketStore Store => (TicketStore)Options.SessionStore!;
 
@@ -27,6 +23,11 @@ internal sealed class LoginHandler(
 
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
+        if (!Store.Options.AuthenticateStaticFiles && await StaticFiles.IsPublicAsync(Context))
+        {
+            return AuthenticateResult.NoResult();
+        }
+
         Store.VisitOf(Context).Handler = this;
         var result = await base.HandleAuthenticateAsync();
         if (result.Succeeded && Store.VisitOf(Context).Key is { } key)

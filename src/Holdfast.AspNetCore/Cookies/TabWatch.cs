@@ -8,7 +8,9 @@ namespace Holdfast.AspNetCore.Cookies;
 /// <summary>Makes the user of a Blazor Server tab anonymous when its login has ended, or its cookie was replaced. Such a tab sends no further cookie.</summary>
 internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider states) : CircuitHandler, IDisposable
 {
-    private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(10), store.Index.Time);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    private readonly PeriodicTimer _timer = new(Interval, store.Index.Time);
 
     public override Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
@@ -45,19 +47,12 @@ internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider st
 
     private async Task CheckAsync()
     {
-        if (await FindCookieAsync() is not { } cookie)
+        if (await FindCookieAsync() is not { } cookie || await store.IsStillValidAsync(cookie))
         {
             return;
         }
 
-        if (
-            await store.Index.FindAsync(cookie.Login, CancellationToken.None) is { } record
-            && record.TicketOf(cookie.SecretHash) is not null
-        )
-        {
-            await store.Index.NoteUseAsync(cookie, record, isTab: true);
-        }
-        else if (states is not IHostEnvironmentAuthenticationStateProvider host)
+        if (states is not IHostEnvironmentAuthenticationStateProvider host)
         {
             store.Index.Connection.Logger.TabNotEnded();
         }

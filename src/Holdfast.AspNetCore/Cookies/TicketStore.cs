@@ -7,32 +7,43 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.AspNetCore.Cookies;
 
 /// <summary>Decides when a login begins, is renewed, gets a new cookie, and ends. A failure of the storage is an exception, and never a missing ticket.</summary>
-internal sealed class TicketStore(
-    LoginIndex index,
-    UserNames names,
-    Seals seals,
-    OldCookies old,
-    LoginOptions options,
-    IHttpContextAccessor requests
-) : ITicketStore
+internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions options, IHttpContextAccessor requests)
+    : ITicketStore
 {
-    public LoginIndex Index => index;
+    public UserLogins Users => users;
 
-    public UserNames Names => names;
+    public LoginIndex Index => users.Index;
 
-    public Seals Seals => seals;
+    public UserNames Names => users.Names;
 
-    public bool TakesOver => Now < options.TakeOverCookiesUntil;
+    public Seals Seals => users.Seals;
 
-    private DateTimeOffset Now => index.Time.GetUtcNow();
+    public LoginOptions Options => options;
 
-    public Visit VisitOf(HttpContext context) => (Visit)(context.Items[this] ??= new Visit());
+    /// <summary>The options name the visit, because they stay the same when the site's configuration is reloaded.</summary>
+    public Visit VisitOf(HttpContext context) => (Visit)(context.Items[options] ??= new Visit());
+
+    public CookieName? FindCookie(ClaimsPrincipal user) => FindCookie(user, requests.HttpContext);
 
     /// <summary>The request knows best, because a new login or a transformation of claims leaves the user without the right label.</summary>
-    public CookieName? FindCookie(ClaimsPrincipal user) =>
-        requests.HttpContext?.Items[this] is Visit { Key.Name: var cookie } && cookie.Login.Owner == names.OwnerOf(user)
-            ? cookie
-            : names.ReadLabel(user);
+    public CookieName? FindCookie(ClaimsPrincipal user, HttpContext? context) =>
+        context?.Items[options] is Visit { Key: { } key } visit && Names.IdsOf(user).Contains(visit.UserId)
+            ? key.Name
+            : Names.ReadLabel(user);
+
+    /// <summary>A transformation of claims can give the request's user another id than its ticket has.</summary>
+    public UserScope ScopeOf(string userId)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(userId);
+        var isOfRequest = requests.HttpContext?.User is { } user && Names.IdOf(user) == userId;
+        return new(userId, isOfRequest ? FindCookie(requests.HttpContext!.User)?.Login.Owner : null);
+    }
+
+    /// <summary>For a connection that sends no further cookie.</summary>
+    public async Task<bool> IsStillValidAsync(CookieName cookie) =>
+        await Index.FindAsync(cookie.Login, CancellationToken.None) is { } record
+        && record.TicketOf(cookie.SecretHash) is not null
+        && await Index.TryUseAsync(cookie, record, staysOpen: true);
 
     public async Task<AuthenticationTicket?> RetrieveAsync(
         string key,
@@ -40,29 +51,28 @@ internal sealed class TicketStore(
         CancellationToken cancellationToken
     )
     {
-        var login = seals.OpenCookie(key);
-        AuthenticationTicket? oldTicket = null;
-        if (login is null && await old.ReadAsync(key, httpContext) is { } cookie)
-        {
-            (login, oldTicket) = (LoginKey.Of(names.OwnerOf(cookie.Ticket.Principal), cookie.Secret), cookie.Ticket);
-        }
-
+        var (login, record) = Seals.OpenCookie(key) is { } opened
+            ? (opened, await Index.FindAsync(opened.Address, cancellationToken))
+            : await FindOldAsync(key, httpContext, cancellationToken);
         if (login is null)
         {
             return null;
         }
 
-        var record = await index.FindAsync(login.Address, cancellationToken)
-            ?? await TakeOverAsync(login, oldTicket, httpContext);
         var visit = VisitOf(httpContext);
         visit.Address = login.Address;
-        if (record?.TicketOf(login.Name.SecretHash) is not { } stored || seals.OpenTicket(stored, login) is not { } ticket)
+        if (
+            record?.TicketOf(login.Name.SecretHash) is not { } stored
+            || Seals.OpenBrowser(record) is not { } browser
+            || Seals.OpenTicket(stored, login) is not { } ticket
+            || !await Index.TryUseAsync(login.Name, record, staysOpen: false)
+        )
         {
             return null;
         }
 
-        await index.NoteUseAsync(login.Name, record, isTab: false);
-        (visit.Key, visit.SealedTicket, visit.MissedSuccessor) = (login, stored, record.FindMissedSuccessor(Now));
+        (visit.Key, visit.SealedTicket, visit.MissedSuccessor) = (login, stored, record.FindMissedSuccessor(Index.Now));
+        (visit.Browser, visit.UserId) = (browser, Names.IdOf(ticket.Principal));
         visit.Remember(ticket);
         return ticket;
     }
@@ -85,14 +95,19 @@ internal sealed class TicketStore(
     )
     {
         var visit = VisitOf(httpContext);
-        await (visit.IsSigningIn ? SaveAsync() : index.Connection.RenewOrWarnAsync(SaveAsync));
+        await (visit.IsSigningIn ? SaveAsync() : Index.Connection.RenewOrWarnAsync(SaveAsync));
 
         async Task SaveAsync() =>
             visit.NoteSave(
                 await (
                     visit.Key is { } login && (!visit.IsSigningIn || Continues(visit, ticket))
-                        ? TryRenewAsync(visit, login, ticket, changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket))
-                        : TryBeginAsync(visit, ticket, httpContext)
+                        ? TryRenewAsync(
+                            httpContext,
+                            login,
+                            ticket,
+                            changesSecret: visit.IsSigningIn && !visit.HasClaimsOf(ticket)
+                        )
+                        : TryBeginAsync(httpContext, ticket)
                 )
             );
     }
@@ -102,12 +117,12 @@ internal sealed class TicketStore(
     {
         if (
             requests.HttpContext is { Response.HasStarted: false } context
-            && context.Items[this] is Visit { Key: { } key, SealedTicket: { } stored, Handler: { } handler } visit
+            && context.Items[options] is Visit { Key: { } key, SealedTicket: { } stored, Handler: { } handler } visit
             && key.Address == login
-            && seals.OpenTicket(stored, key) is { } ticket // as it was before any transformation of its claims
+            && Seals.OpenTicket(stored, key) is { } ticket // as it was before any transformation of its claims
         )
         {
-            visit.NoteSave(await TryRenewAsync(visit, key, ticket, changesSecret: true));
+            visit.NoteSave(await TryRenewAsync(context, key, ticket, changesSecret: true));
             handler.SendCookie(ticket.Properties);
         }
     }
@@ -123,7 +138,7 @@ internal sealed class TicketStore(
 
         if (visit.Address is { } login)
         {
-            await index.EndAsync(login);
+            await users.LogOutAsync(login, visit.UserId);
             visit.Key = null;
         }
     }
@@ -141,80 +156,111 @@ internal sealed class TicketStore(
 
     private static NotSupportedException NeedsRequest() => new($"Outside a request, use the service {nameof(Logins)}.");
 
+    private static DateTimeOffset ExpiryOf(AuthenticationTicket ticket, DateTimeOffset issued) =>
+        LoginIndex.ExpiryAfter(issued, ticket.Properties.ExpiresUtc - issued ?? TimeSpan.MaxValue);
+
     /// <summary>Whether a sign-in only updates the request's login, as Identity's <c>RefreshSignInAsync</c> does.</summary>
     private bool Continues(Visit visit, AuthenticationTicket ticket) =>
-        (visit.HasPropertiesOf(ticket) || names.ReadLabel(ticket.Principal)?.Login == visit.Address)
-        && (names.OwnerOf(ticket.Principal) is not { } owner || owner == visit.Address?.Owner);
+        (visit.HasPropertiesOf(ticket) || Names.ReadLabel(ticket.Principal)?.Login == visit.Address)
+        && (Names.IdOf(ticket.Principal) is null || Names.IdsOf(ticket.Principal).Contains(visit.UserId));
 
     /// <param name="changesSecret">True for changed claims. Otherwise a thief's cookie would get the security stamp of a new password.</param>
-    private async Task<LoginKey?> TryRenewAsync(Visit visit, LoginKey known, AuthenticationTicket ticket, bool changesSecret)
+    private async Task<LoginKey?> TryRenewAsync(
+        HttpContext context,
+        LoginKey known,
+        AuthenticationTicket ticket,
+        bool changesSecret
+    )
     {
-        var needsKey = changesSecret && !visit.HasNewKey;
-        var (saved, parallel) = await SaveAsync(Now);
-        if (needsKey && parallel is { } issued)
+        var (visit, expires) = (VisitOf(context), ExpiryOf(ticket, Index.Now));
+        var next = changesSecret && !visit.HasNewKey ? known.WithNewSecret() : known;
+        await AnnounceAsync(known.Address, ticket, context);
+        var (stored, browser) = (Seals.SealTicket(ticket, next), Seals.SealBrowser(visit.Browser, next));
+        if (await Index.TryRenewAsync(known.Name, expires, stored, browser, visit.MissedSuccessor))
         {
-            (saved, _) = await SaveAsync(issued); // after a double click, the browser takes only the second response
+            return next;
         }
 
-        if (saved is null)
-        {
-            index.Connection.Logger.TicketDropped();
-        }
-
-        return saved;
-
-        async Task<(LoginKey? Saved, DateTimeOffset? Parallel)> SaveAsync(DateTimeOffset issued)
-        {
-            var next = needsKey ? known.SuccessorAt(issued) : known;
-            var stored = seals.SealTicket(ticket, next) with { Issued = issued };
-            var (isStored, successor) = await index.RenewAsync(known.Name, ExpiryOf(ticket, Now), stored, visit.MissedSuccessor);
-            return (isStored ? next : null, successor);
-        }
+        Index.Connection.Logger.TicketDropped();
+        return null;
     }
 
     /// <summary>The request's earlier login ends, because its browser forgets that cookie and could never log it out.</summary>
-    private async Task<LoginKey?> TryBeginAsync(Visit visit, AuthenticationTicket ticket, HttpContext context)
+    private async Task<LoginKey?> TryBeginAsync(HttpContext context, AuthenticationTicket ticket)
     {
-        var owner = names.OwnerOf(ticket.Principal);
-        if (owner is null)
+        var (visit, userId) = (VisitOf(context), Names.IdOf(ticket.Principal));
+        if (!visit.IsSigningIn)
         {
-            index.Connection.Logger.NoUserId();
+            return null;
         }
 
-        var login = LoginKey.Of(owner, LoginKey.NewSecret());
-        if (!visit.IsSigningIn || !await index.TryAddAsync(login.Address.Owner, RecordOf(login, ticket, context)))
+        if (userId is null)
+        {
+            Index.Connection.Logger.NoUserId();
+        }
+
+        var login = LoginKey.Of(Names.OwnerOf(ticket.Principal), LoginKey.NewSecret());
+        await AnnounceAsync(login.Address, ticket, context);
+        if (!await Index.TryAddAsync(login.Address.Owner, RecordOf(login, ticket, context)))
         {
             return null;
         }
 
         await EndAsync(cookie: null, context);
-        visit.Address = login.Address;
+        (visit.Address, visit.Browser, visit.UserId) = (login.Address, BrowserOf(context), userId);
         return login;
     }
 
-    private async Task<LoginRecord?> TakeOverAsync(LoginKey login, AuthenticationTicket? ticket, HttpContext context)
+    private async Task AnnounceAsync(LoginAddress login, AuthenticationTicket ticket, HttpContext context)
     {
-        if (!TakesOver || ticket?.Properties.IssuedUtc is not { } issued || ExpiryOf(ticket, issued) <= Now)
+        var transformed = await TransformedUser.OfAsync(ticket.Principal, context, Index.Connection.Logger);
+        string?[] ids = [Names.IdOf(ticket.Principal), Names.IdOf(transformed)];
+        await users.AnnounceAsync(login, ids.OfType<string>(), ExpiryOf(ticket, Index.Now));
+    }
+
+    /// <summary>Returns no key for an invalid cookie, and no record if its login has ended.</summary>
+    private async Task<(LoginKey? Key, LoginRecord? Record)> FindOldAsync(
+        string cookie,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await old.ReadAsync(cookie, context) is not var (ticket, secret))
         {
-            return null;
+            return default;
         }
 
-        var record = RecordOf(login, ticket, context) with { Started = issued, Expires = ExpiryOf(ticket, issued) };
-        return await index.TryTakeOverAsync(login.Address.Owner, record) ? record : null;
+        var login = LoginKey.Of(Names.OwnerOf(ticket.Principal), secret);
+        if (await Index.FindAsync(login.Address, cancellationToken) is { } known)
+        {
+            return (login, known);
+        }
+
+        var fresh =
+            users.TakesOver
+            && ticket.Properties.IssuedUtc is { } issued
+            && ExpiryOf(ticket, issued) is var expires
+            && expires > Index.Now
+                ? RecordOf(login, ticket, context) with
+                {
+                    Started = issued,
+                    Expires = expires,
+                }
+                : null;
+        return await users.TakeOverAsync(login.Address, Names.IdOf(ticket.Principal), fresh) is var (address, record)
+            ? (new(address, secret), record)
+            : (login, null);
     }
 
     private LoginRecord RecordOf(LoginKey login, AuthenticationTicket ticket, HttpContext context) =>
         new(
             login.Address.Id,
-            ExpiryOf(ticket, Now),
-            Now,
-            Now,
-            seals.SealBrowser(context.Request.Headers.UserAgent.ToString()),
-            seals.SealTicket(ticket, login)
+            ExpiryOf(ticket, Index.Now),
+            Index.Now,
+            Index.Now,
+            Seals.SealBrowser(BrowserOf(context), login),
+            Seals.SealTicket(ticket, login)
         );
 
-    private static DateTimeOffset ExpiryOf(AuthenticationTicket ticket, DateTimeOffset issued) =>
-        ticket.Properties.ExpiresUtc is { } expires && expires - issued < LoginIndex.MaxCookieAge
-            ? expires
-            : issued + LoginIndex.MaxCookieAge;
+    private static string BrowserOf(HttpContext context) => context.Request.Headers.UserAgent.ToString();
 }

@@ -8,17 +8,22 @@ internal sealed class UserNames(string? site, string scheme, string userIdClaim)
 {
     private const string LabelStart = "holdfast";
 
-    public string OwnerOf(string userId)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(userId);
-        return LoginKey.Hash($"{site}\0{scheme}\0{userId}");
-    }
+    /// <summary>This application's name in the <see cref="SiteList"/>.</summary>
+    public string Site { get; } = $"{site}\0{scheme}";
+
+    public static string OwnerOf(string siteName, string userId) => LoginKey.Hash($"{siteName}\0{userId}");
+
+    public string OwnerOf(string userId) => OwnerOf(Site, userId);
 
     /// <summary>Returns null for a user without an id.</summary>
-    public string? OwnerOf(ClaimsPrincipal user) =>
-        (user.FindFirstValue(userIdClaim) ?? user.FindFirstValue("sub") ?? user.Identity?.Name) is [_, ..] id
-            ? OwnerOf(id)
-            : null;
+    public string? OwnerOf(ClaimsPrincipal user) => IdOf(user) is { } id ? OwnerOf(id) : null;
+
+    /// <inheritdoc cref="OwnerOf(ClaimsPrincipal)"/>
+    public string? IdOf(ClaimsPrincipal user) => IdsOf(user).FirstOrDefault() is [_, ..] id ? id : null;
+
+    /// <summary>The claims that can be the id, with the best one first.</summary>
+    public IEnumerable<string?> IdsOf(ClaimsPrincipal user) =>
+        new[] { user.FindFirstValue(userIdClaim), user.FindFirstValue("sub"), user.Identity?.Name }.Where(id => id is not null);
 
     /// <summary>A label reaches Blazor's circuits with the user. A claim would too, but can invalidate antiforgery tokens.</summary>
     public void WriteLabel(ClaimsPrincipal user, CookieName cookie) =>

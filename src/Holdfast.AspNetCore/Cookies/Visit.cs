@@ -17,13 +17,19 @@ internal sealed class Visit
     /// <summary>Null for an anonymous request, and after a logout.</summary>
     public LoginKey? Key { get; set; }
 
+    /// <summary>The id in the stored ticket; null for none.</summary>
+    public string? UserId { get; set; }
+
+    /// <summary>That of the login's first request.</summary>
+    public string Browser { get; set; } = "";
+
     /// <summary>The key of the last save; null if that was refused.</summary>
     public LoginKey? Saved { get; private set; }
 
     /// <summary>As the request has read it. It opens only with the key of the request's own cookie.</summary>
     public string? SealedTicket { get; set; }
 
-    /// <summary>A newer cookie that the browser had missed when this request read its ticket. The request may replace it.</summary>
+    /// <summary>A newer cookie that the browser had missed when this request read its ticket. The request may then renew its own.</summary>
     public StoredTicket? MissedSuccessor { get; set; }
 
     /// <summary>Whether this request has already made a new cookie.</summary>

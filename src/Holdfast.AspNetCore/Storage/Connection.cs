@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
@@ -7,29 +8,26 @@ namespace Holdfast.AspNetCore.Storage;
 /// <remarks>Reads have their own connection. In a failover, standbys answer them while writes wait.</remarks>
 internal sealed class Connection : IDisposable
 {
-    /// <summary>As the default of <c>redis.storage_wait</c>. The site's connection string can override these.</summary>
-    private const string Defaults = "asyncTimeout=150000,keepAlive=10,";
-
     private const int MaxBackgroundWrites = 1000;
 
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(200);
 
-    private readonly Task<ConnectionMultiplexer> _reads;
-    private readonly Task<ConnectionMultiplexer> _writes;
+    private readonly ConfigurationOptions _options;
+    private readonly Line _reads;
+    private readonly Line _writes;
     private readonly TimeSpan _timeout;
     private readonly HashSet<string> _renewing = [];
 
-    public Connection(string connection, ILoggerFactory loggers)
+    /// <param name="prefix">That of all keys which this connection may use.</param>
+    public Connection(string connection, string prefix, ILoggerFactory loggers)
     {
-        var options = ConfigurationOptions.Parse(Defaults + connection);
-        options.AbortOnConnectFail = false;
-        options.IncludeDetailInExceptions = false; // the details have the key
-        options.ReconnectRetryPolicy = new LinearRetry(1000);
-        options.BacklogPolicy = BacklogPolicy.FailFast; // a page that its browser has left must not stay queued
-        _timeout = TimeSpan.FromMilliseconds(options.AsyncTimeout);
-        (_reads, _writes) = (ConnectionMultiplexer.ConnectAsync(options), ConnectionMultiplexer.ConnectAsync(options.Clone()));
-        Logger = loggers.CreateLogger("Holdfast.AspNetCore");
+        (_options, Prefix, Logger) = (ConnectionText.Parse(connection), prefix, loggers.CreateLogger("Holdfast.AspNetCore"));
+        _timeout = TimeSpan.FromMilliseconds(_options.AsyncTimeout);
+        _reads = new(_options, redis => redis.KeyExistsAsync(NewTrialKey()), Logger);
+        _writes = new(_options, redis => redis.StringSetAsync(NewTrialKey(), "", Line.Tick, When.Always), Logger);
     }
+
+    public string Prefix { get; }
 
     public ILogger Logger { get; }
 
@@ -76,12 +74,20 @@ internal sealed class Connection : IDisposable
         _ = RenewAsync(name, renew);
     }
 
+    public string NewTrialKey() => Prefix + RandomNumberGenerator.GetHexString(32, lowercase: true);
+
+    /// <summary>Connects once, and throws if that fails. On the other connections, a wrong password looks like an outage.</summary>
+    public async Task ConnectOnceAsync()
+    {
+        var options = _options.Clone();
+        (options.AbortOnConnectFail, options.ConnectRetry) = (true, 1);
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(options);
+    }
+
     public void Dispose()
     {
-        _ = CloseAsync(_reads);
-        _ = CloseAsync(_writes);
-
-        static async Task CloseAsync(Task<ConnectionMultiplexer> opening) => await (await opening).DisposeAsync();
+        _reads.Dispose();
+        _writes.Dispose();
     }
 
     private static string? CodeOf(Exception failure) => (failure as RedisServerException)?.Message.Split(' ')[0];
@@ -101,25 +107,48 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    private async Task<T> SendAsync<T>(
-        Task<ConnectionMultiplexer> opening,
-        Func<IDatabase, Task<T>> send,
-        CancellationToken cancellationToken
-    )
+    private async Task<T> SendAsync<T>(Line line, Func<IDatabase, Task<T>> send, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System; // an outage takes real time, even if the site's tests control the expiry of cookies
         var began = time.GetTimestamp();
-        var redis = await opening.WaitAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
+            var used = line.Current;
             try
             {
-                var left = TimeSpan.FromTicks(Math.Max((_timeout - time.GetElapsedTime(began)).Ticks, s_retryPause.Ticks));
-                return await send(redis.GetDatabase()).WaitAsync(left, time, cancellationToken).ConfigureAwait(false);
+                var redis = await WaitAsync(used, used).ConfigureAwait(false);
+                var reply = await WaitAsync(send(redis.GetDatabase()), used).ConfigureAwait(false);
+                line.NoteAnswer();
+                return reply;
             }
-            catch (Exception failure) when (IsOutage(failure) && time.GetElapsedTime(began) < _timeout)
+            catch (Exception failure)
+                when ((IsOutage(failure) || line.Current != used) && !cancellationToken.IsCancellationRequested && !IsLate())
             {
+                line.NoteWait(began);
                 await Task.Delay(s_retryPause, time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        bool IsLate() => time.GetElapsedTime(began) >= _timeout;
+
+        async Task<TResult> WaitAsync<TResult>(Task<TResult> waiting, Task<ConnectionMultiplexer> used)
+        {
+            while (true)
+            {
+                await ((Task)waiting.WaitAsync(Line.Tick, time, cancellationToken)).ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing
+                );
+                if (waiting.IsCompleted)
+                {
+                    return await waiting.ConfigureAwait(false);
+                }
+
+                cancellationToken.ThrowIfCancellationRequested();
+                line.NoteWait(began);
+                if (line.Current != used || IsLate())
+                {
+                    throw new TimeoutException("Holdfast has not answered. See 'holdfast status'.");
+                }
             }
         }
     }

@@ -1,35 +1,45 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using StackExchange.Redis;
 
 namespace Holdfast.AspNetCore.Storage;
 
-/// <summary>Stores all logins of a user in one hash. So no login can be valid and unlisted, and each change is atomic on Cassandra too.</summary>
+/// <summary>Stores the logins of a user in one hash. So no login can be valid and unlisted, and each change is atomic on Cassandra too.</summary>
 /// <remarks>
 /// The field <c>login:ID</c> has a <see cref="LoginRecord"/>. A mark, <c>new:ID</c> or <c>old:ID</c>, is written with it, and keeps a repeated command or an
-/// old cookie from adding that login again. So a logout only deletes, which works on a full disk.
-/// The hash expires with its last field, and each new login removes the expired fields.
+/// old cookie from adding that login again. So a logout is a plain <c>HDEL</c>, which works on a full disk, and which Holdfast counts.
+/// The hash expires with its last field, and each new login removes the expired fields. The server's <c>LoginKeys</c> knows this layout too.
 /// </remarks>
-internal sealed class LoginIndex(Connection connection, TimeProvider time)
+internal sealed partial class LoginIndex(Connection connection, TimeProvider time)
 {
     public const string Prefix = "holdfast:logins:";
 
+    private const string Sites = "sites";
     private const string LoginField = "login:";
+    private const string OldMark = "old:";
+    private const string LinkField = "link:";
 
     /// <summary>Browsers keep a cookie for at most 400 days, and <c>limits.max_ttl</c> often has that value too.</summary>
-    public static readonly TimeSpan MaxCookieAge = TimeSpan.FromDays(399);
+    private static readonly TimeSpan s_maxCookieAge = TimeSpan.FromDays(399);
 
     /// <summary>Longer than a lost command can be under way, and than the clocks of two web servers differ.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan s_lastUseStep = TimeSpan.FromMinutes(1);
 
+    /// <summary>For the logins of one user. It shrinks when Holdfast refuses a hash as too large.</summary>
+    private long _maxBytes = 4 * 1024 * 1024;
+
     public Connection Connection => connection;
 
     public TimeProvider Time => time;
 
-    private DateTimeOffset Now => time.GetUtcNow();
+    public DateTimeOffset Now => time.GetUtcNow();
+
+    public static DateTimeOffset ExpiryAfter(DateTimeOffset issued, TimeSpan cookieAge) => issued + Limit(cookieAge);
 
     /// <summary>The TTL that a hash can get for a cookie of this age.</summary>
-    public static TimeSpan TtlFor(TimeSpan cookieAge) => (cookieAge < MaxCookieAge ? cookieAge : MaxCookieAge) + (2 * s_margin);
+    public static TimeSpan TtlFor(TimeSpan cookieAge) => Limit(cookieAge) + (2 * s_margin);
 
     /// <summary>Returns null if the login has ended.</summary>
     public async Task<LoginRecord?> FindAsync(LoginAddress login, CancellationToken cancellationToken)
@@ -41,88 +51,135 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
         return text is not null && LoginRecord.Parse(login.Id, text) is var record && record.Expires > Now ? record : null;
     }
 
-    public async Task<IEnumerable<LoginRecord>> ListAsync(string owner, CancellationToken cancellationToken) =>
-        from field in await connection.ReadAsync(redis => redis.HashGetAllAsync(Prefix + owner), cancellationToken)
-        where field.Name.StartsWith(LoginField)
-        let record = LoginRecord.Parse(field.Name.ToString()[LoginField.Length..], field.Value.ToString())
-        where record.Expires > Now
-        select record;
+    public async Task<IndexContent> ReadAsync(string owner, CancellationToken cancellationToken)
+    {
+        var fields = await ReadFieldsAsync(owner, cancellationToken);
+        return new(
+            owner,
+            [.. Named(LoginField).Select(id => LoginRecord.Parse(id, fields[LoginField + id]))],
+            [.. Named(OldMark)],
+            [.. Named(LinkField)],
+            fields.GetValueOrDefault("no-takeover")
+        );
+
+        IEnumerable<string> Named(string start) =>
+            fields.Keys.Where(name => name.StartsWith(start, StringComparison.Ordinal)).Select(name => name[start.Length..]);
+    }
+
+    public Task<Dictionary<string, string>> ReadSitesAsync(CancellationToken cancellationToken) =>
+        ReadFieldsAsync(Sites, cancellationToken);
+
+    /// <summary>A full store may refuse it. Existing users must still log in.</summary>
+    public async Task AddSiteAsync(string field, DateTimeOffset expires, string text)
+    {
+        try
+        {
+            await RunAsync(
+                LoginScripts.AddSite,
+                Sites,
+                field,
+                FormattableString.Invariant($"{expires.ToUnixTimeMilliseconds()} {text}")
+            );
+        }
+        catch (RedisServerException refusal) when (Connection.IsDiskFull(refusal))
+        {
+            connection.Logger.SiteNotListed(refusal);
+        }
+    }
+
+    public Task LinkAsync(string owner, string linkedOwner, DateTimeOffset expires) =>
+        RunAsync(LoginScripts.Link, owner, LinkField + linkedOwner, (expires + s_margin).ToUnixTimeMilliseconds());
 
     /// <summary>Returns false if a lost attempt has added this login, and it has ended since.</summary>
-    public Task<bool> TryAddAsync(string owner, LoginRecord record) => TryAddAsync(owner, record, "new:", markedUntil: Now);
+    public Task<bool> TryAddAsync(string owner, LoginRecord record) => TryAddAsync(owner, record, "new:", markedUntil: Now, "");
 
-    /// <summary>Returns false if this old cookie has ended, alone or with all logins of its user.</summary>
-    public Task<bool> TryTakeOverAsync(string owner, LoginRecord record) =>
-        TryAddAsync(owner, record, "old:", markedUntil: record.Expires);
+    /// <summary>Returns false if this old cookie has ended, or if all logins of its user have ended since that read.</summary>
+    public Task<bool> TryTakeOverAsync(IndexContent read, LoginRecord record) =>
+        TryAddAsync(read.Owner, record, OldMark, markedUntil: record.Expires, read.TakeoverEnd ?? "");
 
-    /// <summary>Stores nothing if the login has ended, or the used cookie has a successor that must stay. Returns the time of that successor.</summary>
+    /// <summary>Stores nothing if the login has ended, the used cookie was replaced, or a response would overwrite a new cookie.</summary>
     /// <param name="ticket">That of the used cookie, or of a new one.</param>
-    /// <param name="missed">A successor that may be replaced.</param>
-    public async Task<(bool IsStored, DateTimeOffset? Successor)> RenewAsync(
+    /// <param name="browser">Sealed anew, so that it opens for as long as the ticket does.</param>
+    /// <param name="missed">The newest successor, if the browser had missed it when the request began.</param>
+    public async Task<bool> TryRenewAsync(
         CookieName used,
         DateTimeOffset expires,
         StoredTicket ticket,
-        StoredTicket? missed = null
-    )
-    {
-        var reply = await RunAsync(
-            LoginScripts.Renew,
-            used.Login.Owner,
-            LoginField + used.Login.Id,
-            expires.ToUnixTimeMilliseconds(),
-            used.SecretHash,
-            missed?.SecretHash ?? "",
-            ticket.SecretHash,
-            ticket.Sealed,
-            ticket.Issued.ToUnixTimeMilliseconds()
-        );
-        return (reply == 1, reply > 1 ? DateTimeOffset.FromUnixTimeMilliseconds(reply) : null);
-    }
+        string browser,
+        StoredTicket? missed
+    ) =>
+        await MakingRoomAsync(used.Login, ticket.Sealed.Length, () =>
+            RunAsync(
+                LoginScripts.Renew,
+                used.Login.Owner,
+                LoginField + used.Login.Id,
+                expires.ToUnixTimeMilliseconds(),
+                used.SecretHash,
+                missed?.SecretHash ?? "",
+                ticket.SecretHash,
+                ticket.Sealed,
+                browser
+            )
+        ) == 1;
 
-    /// <summary>Only the first use of a new cookie waits for its write, which ends the earlier cookie of the login.</summary>
-    /// <param name="isTab">A Blazor tab outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
-    public async Task NoteUseAsync(CookieName cookie, LoginRecord record, bool isTab)
+    /// <summary>Only the first use of a new cookie waits for its write, which ends all other cookies of the login.</summary>
+    /// <param name="staysOpen">A Blazor tab or a hub's connection outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
+    /// <returns>False if another new cookie was used first.</returns>
+    public async Task<bool> TryUseAsync(CookieName cookie, LoginRecord record, bool staysOpen)
     {
-        if (record.Successor?.SecretHash == cookie.SecretHash)
+        var isValid = true;
+        if (record.Ticket.SecretHash != cookie.SecretHash)
         {
-            await connection.RenewOrWarnAsync(WriteAsync);
+            await connection.RenewOrWarnAsync(async () => isValid = await WriteAsync());
         }
-        else if (Now - record.LastUsed >= s_lastUseStep || (isTab && record.Expires - Now < s_margin / 2))
+        else if (Now - record.LastUsed >= s_lastUseStep || (staysOpen && record.Expires - Now < s_margin / 2))
         {
             connection.RenewInBackground(cookie.Login.Id, WriteAsync);
         }
 
-        Task WriteAsync() => RenewAsync(cookie, isTab ? Now + s_margin : Now, new(SecretHash: "", Sealed: ""));
+        return isValid;
+
+        Task<bool> WriteAsync() =>
+            TryRenewAsync(cookie, staysOpen ? Now + s_margin : Now, new(SecretHash: "", Sealed: ""), browser: "", missed: null);
     }
 
-    public Task EndAsync(LoginAddress login) =>
-        connection.WriteAsync(redis => redis.HashDeleteAsync(Prefix + login.Owner, LoginField + login.Id));
+    public Task EndAsync(string owner, string[] ids) =>
+        ids is []
+            ? Task.CompletedTask
+            : connection.WriteAsync(redis =>
+                redis.HashDeleteAsync(Prefix + owner, Array.ConvertAll(ids, id => (RedisValue)(LoginField + id)))
+            );
 
-    public async Task EndAllAsync(string owner, string? exceptId, bool endsTakeover)
-    {
-        try
-        {
-            if (endsTakeover)
-            {
-                await RunAsync(LoginScripts.EndTakeover, owner, (Now + MaxCookieAge).ToUnixTimeMilliseconds());
-            }
-        }
-        finally
-        {
-            // A full disk refuses the mark. The caller learns that, and the known logins still end.
-            await RunAsync(LoginScripts.EndAll, owner, LoginField + exceptId);
-        }
-    }
+    public Task EndTakeoverAsync(string owner, string proof) =>
+        MakingRoomAsync(new(owner, ""), proof.Length, () =>
+            RunAsync(LoginScripts.EndTakeover, owner, (Now + s_maxCookieAge).ToUnixTimeMilliseconds(), proof)
+        );
 
-    private async Task<bool> TryAddAsync(string owner, LoginRecord record, string mark, DateTimeOffset markedUntil)
+    /// <summary>Leaves a quarter of Holdfast's limit for marks and new cookies. Returns null for another error.</summary>
+    private static long? FindMaxBytes(RedisServerException refusal) =>
+        ValueLimit().Match(refusal.Message) is { Success: true } match
+            ? long.Parse(match.ValueSpan, CultureInfo.InvariantCulture) * 3 / 4
+            : null;
+
+    [GeneratedRegex(@"(?<=limits\.max_value_bytes \()[0-9]{1,12}")]
+    private static partial Regex ValueLimit();
+
+    private static TimeSpan Limit(TimeSpan cookieAge) => cookieAge < s_maxCookieAge ? cookieAge : s_maxCookieAge;
+
+    private async Task<Dictionary<string, string>> ReadFieldsAsync(string name, CancellationToken cancellationToken) =>
+        (await connection.ReadAsync(redis => redis.HashGetAllAsync(Prefix + name), cancellationToken)).ToStringDictionary();
+
+    private async Task<bool> TryAddAsync(
+        string owner,
+        LoginRecord record,
+        string mark,
+        DateTimeOffset markedUntil,
+        string takeoverEnd
+    )
     {
-        var ended = await RunAsync(
-            LoginScripts.Add,
-            owner,
-            record.Id,
-            record.Format(),
-            mark,
-            (markedUntil + s_margin).ToUnixTimeMilliseconds()
+        var (text, until) = (record.Format(), (markedUntil + s_margin).ToUnixTimeMilliseconds());
+        var ended = await MakingRoomAsync(new(owner, record.Id), text.Length, () =>
+            RunAsync(LoginScripts.Add, owner, record.Id, text, mark, until, takeoverEnd, Volatile.Read(ref _maxBytes))
         );
         if (ended > 0)
         {
@@ -132,6 +189,22 @@ internal sealed class LoginIndex(Connection connection, TimeProvider time)
         return ended >= 0;
     }
 
-    private Task<long> RunAsync(string script, string owner, params RedisValue[] arguments) =>
-        connection.RunAsync(script, Prefix + owner, [Now.ToUnixTimeMilliseconds(), .. arguments]);
+    /// <summary>If the hash would be beyond <c>limits.max_value_bytes</c>, ends the user's least recently used logins, and writes again.</summary>
+    private async Task<long> MakingRoomAsync(LoginAddress kept, int addedBytes, Func<Task<long>> write)
+    {
+        try
+        {
+            return await write();
+        }
+        catch (RedisServerException refusal) when (FindMaxBytes(refusal) is { } maxBytes && addedBytes < maxBytes)
+        {
+            await RunAsync(LoginScripts.Shrink, kept.Owner, LoginField + kept.Id, maxBytes - addedBytes);
+            Volatile.Write(ref _maxBytes, maxBytes);
+            connection.Logger.IndexTooLarge(maxBytes);
+            return await write();
+        }
+    }
+
+    private Task<long> RunAsync(string script, string name, params RedisValue[] arguments) =>
+        connection.RunAsync(script, Prefix + name, [Now.ToUnixTimeMilliseconds(), .. arguments]);
 }

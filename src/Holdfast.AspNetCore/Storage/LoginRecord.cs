@@ -5,7 +5,7 @@ namespace Holdfast.AspNetCore.Storage;
 /// <summary>The sealed ticket of one cookie.</summary>
 internal sealed record StoredTicket(string SecretHash, string Sealed)
 {
-    /// <summary>The secret of a new cookie is derived from this time. Holdfast stores it only for a successor.</summary>
+    /// <summary>Holdfast stores this time only for a successor.</summary>
     public DateTimeOffset Issued { get; init; }
 }
 
@@ -23,27 +23,27 @@ internal sealed record LoginRecord(
     /// <summary>The longest time that a response with a new cookie may need to reach the browser.</summary>
     private static readonly TimeSpan s_delivery = TimeSpan.FromSeconds(10);
 
-    /// <summary>That of a new cookie, which may never have reached the browser. <see cref="LoginScripts.Renew"/> appends it, with its time.</summary>
-    public StoredTicket? Successor { get; private init; }
+    /// <summary>Those of new cookies that no request has brought yet, the newest last. <see cref="LoginScripts.Renew"/> appends them.</summary>
+    public IReadOnlyList<StoredTicket> Successors { get; private init; } = [];
 
     public static LoginRecord Parse(string id, string text) =>
         text.Split(' ') is [var expires, var lastUsed, var started, var browser, var secretHash, var ticket, .. var rest]
             ? new(id, ParseTime(expires), ParseTime(lastUsed), ParseTime(started), browser, new(secretHash, ticket))
             {
-                Successor = rest is [var nextHash, var nextTicket, var issued]
-                    ? new(nextHash, nextTicket) { Issued = ParseTime(issued) }
-                    : null,
+                Successors =
+                [
+                    .. rest.Chunk(3).Select(next => new StoredTicket(next[0], next[1]) { Issued = ParseTime(next[2]) }),
+                ],
             }
             : throw new InvalidDataException($"Another program has written to the keys {LoginIndex.Prefix}*.");
 
     /// <summary>Returns null if a later cookie has replaced this one.</summary>
     public string? TicketOf(string secretHash) =>
-        secretHash == Ticket.SecretHash ? Ticket.Sealed
-        : secretHash == Successor?.SecretHash ? Successor.Sealed
-        : null;
+        Successors.Prepend(Ticket).FirstOrDefault(ticket => ticket.SecretHash == secretHash)?.Sealed;
 
-    /// <summary>For a request that comes with the earlier cookie. Returns null while the browser may still get the successor.</summary>
-    public StoredTicket? FindMissedSuccessor(DateTimeOffset now) => now - Successor?.Issued >= s_delivery ? Successor : null;
+    /// <summary>For a request that comes with the earlier cookie. Returns null while the browser may still get a successor.</summary>
+    public StoredTicket? FindMissedSuccessor(DateTimeOffset now) =>
+        Successors is [.., var newest] && now - newest.Issued >= s_delivery ? newest : null;
 
     public string Format() =>
         string.Create(
@@ -51,6 +51,6 @@ internal sealed record LoginRecord(
             $"{Expires.ToUnixTimeMilliseconds()} {LastUsed.ToUnixTimeMilliseconds()} {Started.ToUnixTimeMilliseconds()} {Browser} {Ticket.SecretHash} {Ticket.Sealed}"
         );
 
-    private static DateTimeOffset ParseTime(string text) =>
+    public static DateTimeOffset ParseTime(string text) =>
         DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(text, CultureInfo.InvariantCulture));
 }

@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Hosting;
 using StackExchange.Redis;
@@ -6,7 +7,7 @@ namespace Holdfast.AspNetCore.Storage;
 
 /// <summary>Stops the start if Holdfast refuses what the package needs. An outage only causes a warning.</summary>
 /// <param name="ttl">The longest that the package will ask for.</param>
-internal sealed class StartCheck(Connection connection, string prefix, TimeSpan ttl) : IHostedService
+internal sealed class StartCheck(Connection connection, TimeSpan ttl) : IHostedService
 {
     private const string Trial = """
         redis.call('HSET', KEYS[1], 'a', redis.call('HLEN', KEYS[1]), 'b', '')
@@ -18,19 +19,22 @@ internal sealed class StartCheck(Connection connection, string prefix, TimeSpan 
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>What the package does at each start, once Holdfast has passed the check.</summary>
+    public Func<Task> Afterwards { get; init; } = () => Task.CompletedTask;
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        var prefix = connection.Prefix;
         try
         {
-            await connection
-                .RunAsync(
-                    Trial,
-                    $"{prefix}{RandomNumberGenerator.GetHexString(32, lowercase: true)}",
-                    (long)ttl.TotalMilliseconds
-                )
-                .WaitAsync(s_timeout, TimeProvider.System, cancellationToken);
+            await CheckAsync().WaitAsync(s_timeout, TimeProvider.System, cancellationToken);
         }
-        catch (Exception failure) when (Connection.IsOutage(failure) || Connection.IsDiskFull(failure))
+        catch (RedisConnectionException refusal) when (FindCause(refusal) is { } cause)
+        {
+            throw new InvalidOperationException(cause, refusal);
+        }
+        catch (Exception failure)
+            when (Connection.IsOutage(failure) || Connection.IsDiskFull(failure) || failure is CryptographicException)
         {
             connection.Logger.NotChecked(failure);
         }
@@ -52,4 +56,31 @@ internal sealed class StartCheck(Connection connection, string prefix, TimeSpan 
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Returns null for a failure that can pass.</summary>
+    private static string? FindCause(Exception? failure) =>
+        failure switch
+        {
+            null => null,
+            AuthenticationException => $"The certificate of Holdfast is not accepted: {failure.Message}",
+            { Message: var text }
+                when text.Contains("WRONGPASS", StringComparison.Ordinal) || text.Contains("NOAUTH", StringComparison.Ordinal) =>
+                "Holdfast refuses the password of the connection string, or the string has none. Give it redis.password, or a token of the access file.",
+            _ => FindCause(failure.InnerException),
+        };
+
+    private async Task CheckAsync()
+    {
+        try
+        {
+            await connection.ConnectOnceAsync();
+        }
+        catch (RedisConnectionException failure) when (FindCause(failure) is null)
+        {
+            // Holdfast may be starting too. The trial waits for it.
+        }
+
+        await connection.RunAsync(Trial, connection.NewTrialKey(), (long)ttl.TotalMilliseconds);
+        await Afterwards();
+    }
 }

@@ -14,6 +14,7 @@ public sealed class ChromiumTests
     {
         var (site, example) = (await PackedSites.CreateAsync("example", "web"), RepositoryRoot.Combine("examples/aspnetcore"));
         Assert.True((await ForeignProgram.RunAsync(example, "cp", "-r", "Program.cs", "Components", site)).Succeeded);
+        await PackedSites.RunAsync(site, "add", "package", "StackExchange.Redis", "--version", "2.10.1");
 
         await BrowseAsync(await PackedSites.PublishAsync(site, "-p:RootNamespace=Shop"), ["devices.mjs"]);
     }

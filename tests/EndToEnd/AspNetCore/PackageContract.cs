@@ -140,11 +140,11 @@ public abstract class PackageContract : IAsyncLifetime
         }
 
         Assert.Equal("ada", await Site.WhoAsync(clicks[firstUsed]));
-        Assert.Equal("nobody ada ada", await Site.WhoAsync([before, .. clicks]));
+        Assert.Equal("nobody nobody ada", await Site.WhoAsync(before, clicks[1 - firstUsed], clicks[firstUsed]));
     }
 
     [Fact]
-    public async Task A_page_that_began_before_a_new_cookie_does_not_overwrite_it_however_slow_it_is()
+    public async Task A_page_that_began_before_a_new_cookie_overwrites_it_only_with_another_new_one()
     {
         var before = await Site.LogInAsync("ada");
         var finishRenewal = await Site.BeginSlowPageAsync(before, Refresh());
@@ -155,8 +155,8 @@ public abstract class PackageContract : IAsyncLifetime
         Assert.Null((await finishRenewal()).Cookie);
         var (_, late) = await finishChange();
 
-        Assert.Equal("ada", await Site.WhoAsync(after));
-        Assert.Equal("nobody ada", await Site.WhoAsync(before, late));
+        Assert.Equal("ada", await Site.WhoAsync(late));
+        Assert.Equal("nobody nobody ada", await Site.WhoAsync(before, after, late));
     }
 
     [Fact]

@@ -22,6 +22,7 @@ internal static class PackedSites
         });
 
     /// <summary>Runs <c>dotnet new</c>, adds the package, and returns the folder.</summary>
+    /// <remarks>It gets the oldest StackExchange.Redis that the package allows. The other tests have the newest.</remarks>
     public static async Task<string> CreateAsync(string name, params string[] template)
     {
         var site = Directory.CreateDirectory(Path.Combine(await Once(ref s_root, PackAsync), name)).FullName;
@@ -78,7 +79,7 @@ internal static class PackedSites
         return root.Path;
     }
 
-    private static async Task RunAsync(string folder, params string[] arguments)
+    public static async Task RunAsync(string folder, params string[] arguments)
     {
         var (succeeded, printed) = await ForeignProgram.RunAsync(folder, "dotnet", arguments);
         Assert.True(succeeded, printed);

@@ -12,7 +12,8 @@ namespace Holdfast.Acceptance.AspNetCore;
 
 /// <summary>A web server whose pages are the test's own code. It keeps its key ring and its clock through a new start.</summary>
 /// <param name="applicationName">That of Data Protection. By default, no other site has the same.</param>
-internal sealed class Site(string? applicationName = null) : IAsyncDisposable
+/// <param name="start">That of its clock. By default, it is far from Holdfast's.</param>
+internal sealed class Site(string? applicationName = null, DateTimeOffset? start = null) : IAsyncDisposable
 {
     private readonly TemporaryFolder _keys = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false });
@@ -20,9 +21,11 @@ internal sealed class Site(string? applicationName = null) : IAsyncDisposable
     private WebApplication? _app;
     private int _requests;
 
-    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    public FakeTimeProvider Time { get; } = new(start ?? new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public string KeyRingFolder => _keys.Path;
+
+    public Uri Address => new(_app!.Urls.Single());
 
     public IServiceProvider Services => _app!.Services;
 
@@ -31,7 +34,8 @@ internal sealed class Site(string? applicationName = null) : IAsyncDisposable
     public static ClaimsPrincipal User(string name, params Claim[] more) =>
         new(new ClaimsIdentity([new(ClaimTypes.Name, name), .. more], "password"));
 
-    public async Task StartAsync(Action<IServiceCollection> add)
+    /// <param name="map">Adds endpoints beside the test's pages.</param>
+    public async Task StartAsync(Action<IServiceCollection> add, Action<WebApplication>? map = null)
     {
         await StopAsync();
         var builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Development" });
@@ -43,13 +47,24 @@ internal sealed class Site(string? applicationName = null) : IAsyncDisposable
             .SetApplicationName(applicationName ?? _keys.Path);
         builder.Services.AddRoutingCore().AddDistributedMemoryCache().AddSession().AddAuthentication().AddCookie();
         _app = builder.Build();
+        map?.Invoke(_app);
         _app.UseSession()
-            .Run(async context =>
-            {
-                await _pages[context.Request.Path](context);
-                await context.Session.LoadAsync();
-                await context.Response.WriteAsync(context.User.Identity?.Name ?? context.Session.GetString("user") ?? "nobody");
-            });
+            .Use(
+                async (context, next) =>
+                {
+                    if (context.GetEndpoint() is not null)
+                    {
+                        await next(context);
+                        return;
+                    }
+
+                    await _pages[context.Request.Path](context);
+                    await context.Session.LoadAsync();
+                    await context.Response.WriteAsync(
+                        context.User.Identity?.Name ?? context.Session.GetString("user") ?? "nobody"
+                    );
+                }
+            );
         await _app.StartAsync();
     }
 
@@ -58,6 +73,12 @@ internal sealed class Site(string? applicationName = null) : IAsyncDisposable
     {
         var path = $"/{Interlocked.Increment(ref _requests)}";
         _pages[path] = page ?? (_ => Task.CompletedTask);
+        return await GetAsync(path, cookie);
+    }
+
+    /// <inheritdoc cref="VisitAsync"/>
+    public async Task<(string User, string? Cookie)> GetAsync(string path, string? cookie)
+    {
         using HttpRequestMessage request = new(HttpMethod.Get, _app!.Urls.Single() + path);
         request.Headers.TryAddWithoutValidation("Cookie", cookie);
         request.Headers.Add("User-Agent", "Lynx");

@@ -1,0 +1,55 @@
+using Holdfast.AspNetCore.Storage;
+using Microsoft.AspNetCore.Components.Server.Circuits;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.SignalR;
+
+namespace Holdfast.AspNetCore.Cookies;
+
+/// <summary>Closes a connection of SignalR when its login has ended, or its cookie was replaced. It keeps the user of its first request.</summary>
+internal sealed class HubWatch(CookieSetup setup) : IHubFilter
+{
+    public Task OnConnectedAsync(HubLifetimeContext context, Func<HubLifetimeContext, Task> next)
+    {
+        // Blazor's own hub stays connected, and its TabWatch makes the user anonymous.
+        var (connection, isOfBlazor) = (context.Context, context.Hub.GetType().Assembly == typeof(Circuit).Assembly);
+        if (!isOfBlazor && connection.User is { } user && setup.Store.FindCookie(user, connection.GetHttpContext()) is { } cookie)
+        {
+            _ = WatchAsync(connection, cookie);
+        }
+
+        return next(context);
+    }
+
+    /// <summary>After a requested close, the client may connect again, and then sends its present cookie.</summary>
+    private static void Close(HubCallerContext connection)
+    {
+        if (connection.Features.Get<IConnectionLifetimeNotificationFeature>() is { } lifetime)
+        {
+            lifetime.RequestClose();
+        }
+        else
+        {
+            connection.Abort();
+        }
+    }
+
+    private async Task WatchAsync(HubCallerContext connection, CookieName cookie)
+    {
+        using PeriodicTimer timer = new(TabWatch.Interval, setup.Store.Index.Time);
+        await using var closed = connection.ConnectionAborted.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync())
+        {
+            try
+            {
+                if (!await setup.Store.IsStillValidAsync(cookie))
+                {
+                    Close(connection);
+                }
+            }
+            catch (Exception failure)
+            {
+                setup.Store.Index.Connection.Logger.TabNotChecked(failure);
+            }
+        }
+    }
+}
