@@ -57,6 +57,11 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             {
                 server.Sessions.Users.Applications.NoteServed(client.Address);
             }
+
+            if (reply.Number > 0 && call.Command is { Name: "HDEL" } && LoginKeys.IsIndex(call.Key))
+            {
+                server.Sessions.Users.NoteLoginsEnded(call.Key, call.Arguments.From(2), reply.Number, client.Origin);
+            }
         }
 
         if (command.Effect.Written.Writes > 0)

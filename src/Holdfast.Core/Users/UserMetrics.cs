@@ -24,7 +24,7 @@ internal static class UserMetrics
         );
         meter.CreateObservableCounter(
             "holdfast_logouts_total",
-            () => users.Sample.Logouts,
+            () => users.Logouts,
             null,
             "Sessions in use that a client has deleted."
         );

@@ -14,6 +14,7 @@ internal sealed class UserWatch
 {
     private const int TicksPerJudgement = 5;
     private const int MaxKeysOfTrouble = 16;
+    private const int MaxRecordedLogins = 100;
     private const int TicksOfProxy = 60;
 
     /// <summary>An instance leaves the pool within this time after it has lost the storage.</summary>
@@ -33,6 +34,7 @@ internal sealed class UserWatch
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
     private readonly LossAlarm _alarm;
+    private long _endedLogins;
     private long _ticks;
     private long _proxiedUntilTick;
 
@@ -77,6 +79,9 @@ internal sealed class UserWatch
 
     public SessionSample Sample { get; }
 
+    /// <summary>The sample sees only deleted keys. A logout of Holdfast.AspNetCore removes a field.</summary>
+    public long Logouts => Sample.Logouts + Volatile.Read(ref _endedLogins);
+
     /// <summary>Whether another instance has run since a time of the store's clock.</summary>
     public Func<long, bool> HadPeerSince { get; set; } = static _ => false;
 
@@ -92,7 +97,7 @@ internal sealed class UserWatch
     public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
 
     public UserReport Read() =>
-        new(Sample.InUse, Sample.Logins, Sample.Logouts, _misses.Read())
+        new(Sample.InUse, Sample.Logins, Logouts, _misses.Read())
         {
             IsEstimate = Sample.Weight > 1,
             Loss = _alarm.Current,
@@ -107,6 +112,17 @@ internal sealed class UserWatch
         for (var miss = 0; miss < use.Misses; miss++)
         {
             _misses.Note(key, use.Expired, nowMs);
+        }
+    }
+
+    /// <summary>For fields that were taken out of an index of Holdfast.AspNetCore.</summary>
+    /// <param name="removed">How many of them were there.</param>
+    public void NoteLoginsEnded(SessionKey index, IEnumerable<ReadOnlyMemory<byte>> fields, long removed, string origin)
+    {
+        Interlocked.Add(ref _endedLogins, removed);
+        foreach (var field in removed == 0 ? [] : fields.Take(MaxRecordedLogins).Append(default))
+        {
+            History.Add(LoginKeys.HistoryKeyOf(index, field.Span), new(RecordKind.Deleted, _store.NowMs) { By = origin });
         }
     }
 

@@ -5,6 +5,7 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
+using Holdfast.Users;
 using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
@@ -33,6 +34,18 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
             }
         });
 
+    /// <summary>Those that may have keys; at least one.</summary>
+    /// <param name="named">Null for all.</param>
+    public static async Task<int[]> ListDatabasesAsync(SessionService service, int? named, CancellationToken cancellation)
+    {
+        var store = service.Store.Capabilities;
+        var (result, inUse) = await store.FindDatabasesAsync(cancellation);
+        Demand(result);
+        return named is { } one ? [one]
+            : store.HighDatabases is null ? [.. Enumerable.Range(0, service.DatabaseCount)]
+            : inUse;
+    }
+
     private async Task HandleAsync()
     {
         try
@@ -40,6 +53,10 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
             await (
                 request.FindMistake(service.DatabaseCount) is { } mistake ? RefuseAsync(mistake)
                 : request.IsSearch ? SearchAsync()
+                : request.User is { } user
+                    ? EndLoginsAsync(await LoginChoice.OfUserAsync(service, user, request.Site, await ListDatabasesAsync()))
+                : LoginKeys.FindInCookies(request.Key!) is [var place]
+                    ? EndLoginsAsync(await LoginChoice.OfCookieAsync(service, place, await ListDatabasesAsync()))
                 : EndOneAsync()
             );
         }
@@ -77,6 +94,29 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
 
         await TakeAsync(found);
         await AnswerAsync(searched: found.Count, unlisted: 0, next: null);
+    }
+
+    private async Task EndLoginsAsync(LoginChoice choice)
+    {
+        if (choice.Obstacle is { } obstacle)
+        {
+            await RefuseAsync(obstacle);
+            return;
+        }
+
+        _matched = choice.Logins.Count(one => one.Login.ExpiresAtMs > service.Store.NowMs);
+        if (request.Ends)
+        {
+            PackageLogins logins = new(service);
+            foreach (var index in choice.Indexes)
+            {
+                await (choice.Field is { } field ? logins.EndAsync(index.Key, [field]) : logins.EndAllAsync(index.Key));
+            }
+
+            ChosenSessionsEnded(service.Logger, _matched);
+        }
+
+        await AnswerAsync(searched: _matched, unlisted: 0, next: null);
     }
 
     private async Task SearchAsync()
@@ -117,20 +157,14 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
             ? "A search needs listing, which is off. Start Holdfast with --listing or listing.key_file. Each key then becomes listable at its next use."
         : null;
 
-    private async Task<int[]> ListDatabasesAsync()
-    {
-        var store = service.Store.Capabilities;
-        var (result, inUse) = await store.FindDatabasesAsync(context.RequestAborted);
-        Demand(result);
-        return request.Database is { } one ? [one]
-            : store.HighDatabases is null ? [.. Enumerable.Range(0, service.DatabaseCount)]
-            : inUse;
-    }
+    private Task<int[]> ListDatabasesAsync() => ListDatabasesAsync(service, request.Database, context.RequestAborted);
 
     private Task TakeAsync(List<SessionKey> matches)
     {
+        matches.RemoveAll(LoginKeys.IsSiteList); // it is no session
         _matched += matches.Count;
-        _stopsSaves &= service.Tombstones.AreAtomic || matches.TrueForAll(key => service.Tombstones.IsFinal(key));
+        _stopsSaves &=
+            service.Tombstones.AreAtomic || matches.TrueForAll(key => service.Tombstones.IsFinal(key) || LoginKeys.IsIndex(key));
         return request.Ends ? _ender.EndAsync(matches) : Task.CompletedTask;
     }
 

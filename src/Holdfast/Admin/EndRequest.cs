@@ -16,11 +16,19 @@ internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix
     /// <summary>The <see cref="EndStep.Next"/> of the previous step.</summary>
     public SearchPosition? From { get; init; }
 
+    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key. An older instance knows neither field.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? User { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Site { get; init; }
+
     [JsonIgnore]
     public bool IsSearch => Prefix is not null || Containing is not null;
 
     public string? FindMistake(int databaseCount = Databases.MaxCount) =>
-        !IsSearch ? new WhyRequest(Key, KeyPrefix, Database).FindMistake(databaseCount)
+        !IsSearch ? new WhyRequest(Key, KeyPrefix, Database) { User = User, Site = Site }.FindMistake(databaseCount)
+        : (User ?? Site) is not null ? "Give either a user or a search."
         : (Key ?? KeyPrefix) is not null ? "Give either a key or a search. For the prefix of one cookie's key, use --key-prefix."
         : Prefix is "" || Containing is [] ? "An empty text would match every session. For that, use 'holdfast sessions end-all'."
         : Prefix?.Length > MaxTextLength || Containing?.Length > MaxTextLength ? $"A text can have at most {MaxTextLength} bytes."

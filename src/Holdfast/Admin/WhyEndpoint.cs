@@ -1,6 +1,10 @@
+using System.Text;
+using System.Text.Json.Serialization;
 using Holdfast.Http;
+using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Users;
 using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
@@ -27,15 +31,61 @@ internal static class WhyEndpoint
 
         try
         {
-            StoryReader reader = new(service.Store, service.Users);
-            var story = await reader.ReadAsync(request.Key!, request.Prefix, request.Database, context.RequestAborted);
-            await AdminHttp.AnswerAsync(context, story, AdminJson.Default.SessionStory);
+            var choice = await ChooseLoginsAsync(service, request, context.RequestAborted);
+            await (
+                choice?.Obstacle is { } obstacle
+                    ? AdminHttp.RefuseAsync(context, AdminError.BadRequest(obstacle))
+                    : AdminHttp.AnswerAsync(
+                        context,
+                        await TellAsync(service, request, choice, context.RequestAborted),
+                        AdminJson.Default.SessionStory
+                    )
+            );
         }
-        catch (StoreFailedException failure)
+        catch (Exception failure) when (failure is OperationException or StoreFailedException)
         {
             var detail = $"The storage failed ({failure.Message}), so nothing is known of the session. See 'holdfast status'.";
             await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed(detail));
         }
+    }
+
+    /// <summary>Returns null unless the request is about Holdfast.AspNetCore.</summary>
+    private static async Task<LoginChoice?> ChooseLoginsAsync(
+        SessionService service,
+        WhyRequest request,
+        CancellationToken cancellation
+    ) =>
+        request.User is { } user
+            ? await LoginChoice.OfUserAsync(
+                service,
+                user,
+                request.Site,
+                await EndEndpoint.ListDatabasesAsync(service, request.Database, cancellation)
+            )
+        : LoginKeys.FindInCookies(request.Key!) is [var place, ..]
+            ? await LoginChoice.OfCookieAsync(
+                service,
+                place,
+                await EndEndpoint.ListDatabasesAsync(service, request.Database, cancellation)
+            )
+        : null;
+
+    private static async Task<SessionStory> TellAsync(
+        SessionService service,
+        WhyRequest request,
+        LoginChoice? choice,
+        CancellationToken cancellation
+    )
+    {
+        StoryReader reader = new(service.Store, service.Users);
+        if (choice is null)
+        {
+            return await reader.ReadAsync(request.Key!, request.Prefix, request.Database, cancellation);
+        }
+
+        var index = Encoding.ASCII.GetString(Databases.NameOf(choice.Indexes[0].Key).Span);
+        return await new LoginStory(service.Users, service.Store.NowMs).TellAsync(choice, cancellation)
+            ?? LoginStory.WithoutRecord(await reader.ReadAsync(index, prefix: null, request.Database, cancellation));
     }
 }
 
@@ -45,9 +95,19 @@ internal sealed record WhyRequest(string? Key, string? Prefix, int? Database)
 {
     public const int MaxLength = 8_192;
 
+    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key. An older instance knows neither field.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? User { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Site { get; init; }
+
     public string? FindMistake(int databaseCount = Databases.MaxCount) =>
-        string.IsNullOrWhiteSpace(Key) ? "Give a key or a cookie, on standard input or as the argument."
-        : Key.Length + (Prefix?.Length ?? 0) > MaxLength ? $"A key or a cookie can have at most {MaxLength} characters."
+        User is not null && (Key ?? Prefix) is not null ? "Give either a user or a key."
+        : User is "" || (User is null && Site is not null) ? "Give the id of a user after --user."
+        : User is null && string.IsNullOrWhiteSpace(Key) ? "Give a key or a cookie, on standard input or as the argument."
+        : (Key ?? User)!.Length + (Prefix?.Length ?? 0) > MaxLength
+            ? $"A key or a cookie can have at most {MaxLength} characters."
         : Database < 0 || Database >= databaseCount ? $"The database must be a number from 0 to {databaseCount - 1}."
         : null;
 

@@ -13,7 +13,7 @@ internal static partial class EndCommand
 
     /// <inheritdoc cref="WhyCommand.Usage"/>
     public const string Usage =
-        "sessions end takes one key or cookie, or a text after --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
+        "sessions end takes one key or cookie, or a text after --user, --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
 
     public static Command Create(Terminal terminal)
     {
@@ -32,19 +32,22 @@ internal static partial class EndCommand
             "--containing",
             @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
         );
+        UserOptions user = new();
         var database = SessionsCommand.DatabaseOption();
         Option<bool> yes = new("--yes")
         {
             Description =
                 "Ends the sessions. Without this option, the command only counts. A terminal still asks before many end.",
         };
-        Command end = new(Name, "Logs out one session, or all with a prefix or a text.")
+        Command end = new(Name, "Logs out one session, one user, or all with a prefix or a text.")
         {
             key,
             keyPrefix,
             prefix.Current,
             prefix.Older,
             containing,
+            user.User,
+            user.Site,
             database,
             yes,
         };
@@ -58,10 +61,14 @@ internal static partial class EndCommand
                 text,
                 parsed.GetValue(database),
                 parsed.GetValue(yes)
-            );
+            )
+            {
+                User = parsed.GetValue(user.User),
+                Site = parsed.GetValue(user.Site),
+            };
             try
             {
-                if (request is { IsSearch: false, Key: null })
+                if (request is { IsSearch: false, Key: null, User: null, Site: null })
                 {
                     request = request with { Key = await WhyCommand.ReadKeyAsync(terminal, cancellation) };
                 }
@@ -150,6 +157,8 @@ internal static partial class EndCommand
                 ? null
                 : $"could not read {ListingFindings.Keys(total.Unreadable)}: damaged, or too large for limits.max_buffered_bytes.",
             total.Matched > 0 ? null
+            : request.User is not null
+                ? "this user has no login. Check the id: it is the claim NameIdentifier, or else sub, or else the name."
             : request.IsSearch
                 ? "nothing matches. Check the prefix, the text, and that the application neither encrypts nor compresses its sessions."
             : "no live session has this key. Give only the session's cookie, add --key-prefix, or see 'holdfast sessions why'.",

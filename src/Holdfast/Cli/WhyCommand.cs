@@ -32,12 +32,15 @@ internal static class WhyCommand
         };
         RenamedOption prefix = new("--key-prefix", KeyPrefixDescription, olderName: "--prefix");
         Option<bool> json = new("--json") { Description = "Prints the answer as JSON." };
+        UserOptions user = new();
         var database = SessionsCommand.DatabaseOption();
         Command why = new(Name, "Says whether a session is live, or when and how it has ended.")
         {
             key,
             prefix.Current,
             prefix.Older,
+            user.User,
+            user.Site,
             database,
             json,
         };
@@ -48,8 +51,13 @@ internal static class WhyCommand
                 return terminal.Fail(twice, ExitCode.Failure);
             }
 
-            var text = parsed.GetValue(key) ?? await ReadKeyAsync(terminal, cancellation);
-            WhyRequest request = new(text.TrimStart('\uFEFF'), prefix.GetValue(parsed), parsed.GetValue(database));
+            var (id, site) = (parsed.GetValue(user.User), parsed.GetValue(user.Site));
+            var text = parsed.GetValue(key) ?? ((id ?? site) is null ? await ReadKeyAsync(terminal, cancellation) : null);
+            WhyRequest request = new(text?.TrimStart('\uFEFF'), prefix.GetValue(parsed), parsed.GetValue(database))
+            {
+                User = id,
+                Site = site,
+            };
             if (request.FindMistake() is { } mistake)
             {
                 return terminal.Fail(mistake, ExitCode.Failure);

@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Sessions;
+using Holdfast.Users;
 using Holdfast.Users.History;
 
 namespace Holdfast.Transactions.Ending;
@@ -42,9 +43,19 @@ internal sealed class SessionEnder(SessionService service)
         return found;
     }
 
-    public async Task EndAsync(IEnumerable<SessionKey> keys)
+    /// <summary>The keys of Holdfast.AspNetCore stay, and only lose their logins. A delete would undo the logouts of old cookies.</summary>
+    public async Task EndAsync(IReadOnlyList<SessionKey> keys)
     {
-        foreach (var some in keys.Chunk(service.Store.Supports(Need.MultiKeyCommits) ? KeysPerRequest : 1))
+        foreach (var index in keys.Where(LoginKeys.IsIndex))
+        {
+            await new PackageLogins(service).EndAllAsync(index);
+            Ended++;
+        }
+
+        foreach (
+            var some in keys.Where(key => !LoginKeys.IsIndex(key))
+                .Chunk(service.Store.Supports(Need.MultiKeyCommits) ? KeysPerRequest : 1)
+        )
         {
             await Task.Yield();
             var outcome = await new OperatorLogout(service, some) { Origin = Origins.OperatorByChoice }.ServeAsync();

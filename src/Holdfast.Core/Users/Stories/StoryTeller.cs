@@ -62,7 +62,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
             ? "On a web server, 'php artisan tinker' prints the id for Str::afterLast(Crypt::decryptString(urldecode('COOKIE')), '|'). "
                 + "Ask again with that id."
             : "In the application, unprotect the cookie's Base64 with the IDataProtector for \"SessionMiddleware\", and ask again with the "
-                + "result. For a login of Holdfast.AspNetCore, call Logins.ListAsync instead.";
+                + "result. For a login that Holdfast.AspNetCore 0.6 has begun, give the user's id with --user instead.";
 
     private static (bool, bool, long, bool, long) Rank(KeyFacts key) =>
         (
