@@ -36,7 +36,7 @@ public sealed class Logins
     {
         var own = Store.FindCookie(user)?.Login
             ?? throw new ArgumentException("This user has no login of this scheme.", nameof(user));
-        await Store.Users.EndAllAsync(new(Store.Names.IdOf(user), own.Owner), except: own);
+        await Store.Users.EndAllAsync(new(Store.Names.IdOf(user) is { } id ? [id] : [], own.Owner), except: own);
         await Store.ReplaceCookieAsync(own);
     }
 }

@@ -63,10 +63,11 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
 
     private CookieAuthenticationOptions CopyWithParts(CookieAuthenticationOptions original)
     {
-        // Stored logins depend on this name. Only the list of sites tells which names belong together.
-        var hasUsualProvider = original.DataProtectionProvider == services.GetRequiredService<IDataProtectionProvider>();
-        var site = hasUsualProvider ? OptionsOf<DataProtectionOptions>().ApplicationDiscriminator : null;
-        UserNames names = new(site, Scheme, OptionsOf<IdentityOptions>().ClaimsIdentity.UserIdClaimType);
+        var site = OptionsOf<DataProtectionOptions>().ApplicationDiscriminator;
+        UserNames names = new(site, Scheme, OptionsOf<IdentityOptions>().ClaimsIdentity.UserIdClaimType)
+        {
+            WasUnnamed = original.DataProtectionProvider != services.GetRequiredService<IDataProtectionProvider>(),
+        };
 
         var format = original.TicketDataFormat;
         Seals seals = new(

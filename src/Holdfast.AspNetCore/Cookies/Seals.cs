@@ -27,10 +27,17 @@ internal sealed class Seals(IDataProtector protector, ISecureDataFormat<Authenti
             ? _cookies.Protect(key.Format())
             : $"hf.{key.Address.Owner}.{key.Address.Id}.{Seal(key.Format(), "cookie", _cookies)}";
 
-    public LoginKey? OpenCookie(string cookie) =>
-        cookie.Split('.', 4) is ["hf", _, _, var sealedKey]
-            ? LoginKey.Parse(Open(sealedKey, "cookie", _cookies), isOfFirstRelease: false)
-            : LoginKey.Parse(Open(() => _cookies.Unprotect(cookie)), isOfFirstRelease: true);
+    /// <summary>A cookie with an edited address is invalid, because an operator could not end it.</summary>
+    public LoginKey? OpenCookie(string cookie)
+    {
+        if (cookie.Split('.', 4) is not ["hf", var owner, var id, var sealedKey])
+        {
+            return LoginKey.Parse(Open(() => _cookies.Unprotect(cookie)), isOfFirstRelease: true);
+        }
+
+        var key = LoginKey.Parse(Open(sealedKey, "cookie", _cookies), isOfFirstRelease: false);
+        return key?.Address == new LoginAddress(owner, id) ? key : null;
+    }
 
     public string SealBrowser(string browser, LoginKey key)
     {

@@ -36,7 +36,7 @@ internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions
     {
         ArgumentException.ThrowIfNullOrEmpty(userId);
         var isOfRequest = requests.HttpContext?.User is { } user && Names.IdOf(user) == userId;
-        return new(userId, isOfRequest ? FindCookie(requests.HttpContext!.User)?.Login.Owner : null);
+        return new([userId], isOfRequest ? FindCookie(requests.HttpContext!.User)?.Login.Owner : null);
     }
 
     /// <summary>For a connection that sends no further cookie.</summary>
@@ -69,6 +69,14 @@ internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions
         )
         {
             return null;
+        }
+
+        // 0.6 has linked no id of a transformation to its logins, and their next renewal can be days away.
+        if (login.IsOfFirstRelease && Index.IsUseDue(record) && await ListIdsAsync(ticket, httpContext) is [_, _] ids)
+        {
+            Index.Connection.RenewInBackground($"link {login.Address.Id}", () =>
+                users.AnnounceAsync(login.Address, ids, record.Expires)
+            );
         }
 
         (visit.Key, visit.SealedTicket, visit.MissedSuccessor) = (login, stored, record.FindMissedSuccessor(Index.Now));
@@ -211,11 +219,13 @@ internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions
         return login;
     }
 
-    private async Task AnnounceAsync(LoginAddress login, AuthenticationTicket ticket, HttpContext context)
+    private async Task AnnounceAsync(LoginAddress login, AuthenticationTicket ticket, HttpContext context) =>
+        await users.AnnounceAsync(login, await ListIdsAsync(ticket, context), ExpiryOf(ticket, Index.Now));
+
+    private async Task<string[]> ListIdsAsync(AuthenticationTicket ticket, HttpContext context)
     {
         var transformed = await TransformedUser.OfAsync(ticket.Principal, context, Index.Connection.Logger);
-        string?[] ids = [Names.IdOf(ticket.Principal), Names.IdOf(transformed)];
-        await users.AnnounceAsync(login, ids.OfType<string>(), ExpiryOf(ticket, Index.Now));
+        return [.. new[] { Names.IdOf(ticket.Principal), Names.IdOf(transformed) }.OfType<string>().Distinct()];
     }
 
     /// <summary>Returns no key for an invalid cookie, and no record if its login has ended.</summary>
@@ -247,7 +257,7 @@ internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions
                     Expires = expires,
                 }
                 : null;
-        return await users.TakeOverAsync(login.Address, Names.IdOf(ticket.Principal), fresh) is var (address, record)
+        return await users.TakeOverAsync(login.Address, await ListIdsAsync(ticket, context), fresh) is var (address, record)
             ? (new(address, secret), record)
             : (login, null);
     }

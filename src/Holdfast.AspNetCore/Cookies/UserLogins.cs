@@ -15,7 +15,7 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
 
     public Seals Seals => seals;
 
-    public SiteList Sites { get; } = new(index, names.Site, seals);
+    public SiteList Sites { get; } = new(index, names.SiteNames, seals);
 
     public bool TakesOver => index.Now < options.TakeOverCookiesUntil;
 
@@ -44,7 +44,11 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
     public async Task LogOutAsync(LoginAddress login, string? userId)
     {
         await index.EndAsync(login.Owner, [login.Id]);
-        foreach (var owner in (await ListOwnersAsync(new(userId, null), CancellationToken.None)).Except([login.Owner]))
+        foreach (
+            var owner in (await ListOwnersAsync(new(userId is null ? [] : [userId], null), CancellationToken.None)).Except([
+                login.Owner,
+            ])
+        )
         {
             await index.EndAsync(owner, [login.Id]);
         }
@@ -71,11 +75,11 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
     /// <param name="fresh">The record to add; null if the cookie may not begin a login.</param>
     public async Task<(LoginAddress Address, LoginRecord Record)?> TakeOverAsync(
         LoginAddress login,
-        string? userId,
+        string[] userIds,
         LoginRecord? fresh
     )
     {
-        UserScope user = new(userId, login.Owner);
+        UserScope user = new(userIds, login.Owner);
         var indexes = await ReadAsync(user, CancellationToken.None);
         foreach (var content in indexes)
         {
@@ -90,7 +94,7 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
             return null;
         }
 
-        await Sites.JoinAsync(fresh.Expires);
+        await AnnounceAsync(login, userIds, fresh.Expires);
         if (!await index.TryTakeOverAsync(indexes.Find(content => content.Owner == login.Owner)!, fresh))
         {
             return null;
@@ -137,8 +141,8 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
 
     private async Task<List<string>> ListOwnersAsync(UserScope user, CancellationToken cancellationToken)
     {
-        var sites = user.Id is null ? [] : await Sites.ReadNamesAsync(cancellationToken);
-        return [.. sites.Select(site => UserNames.OwnerOf(site, user.Id!)).Append(user.Owner).OfType<string>().Distinct()];
+        var sites = user.Ids is [] ? [] : await Sites.ReadNamesAsync(cancellationToken);
+        return [.. sites.SelectMany(_ => user.Ids, UserNames.OwnerOf).Append(user.Owner).OfType<string>().Distinct()];
     }
 
     private async Task<List<IndexContent>> ReadAsync(UserScope user, CancellationToken cancellationToken)
@@ -153,6 +157,6 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
 }
 
 /// <summary>Whose logins are meant.</summary>
-/// <param name="Id">Null for a user without an id.</param>
+/// <param name="Ids">None for a user without an id, and two if a transformation of claims adds another.</param>
 /// <param name="Owner">A further index that is known to be this user's; null for none.</param>
-internal readonly record struct UserScope(string? Id, string? Owner);
+internal readonly record struct UserScope(string[] Ids, string? Owner);

@@ -8,12 +8,15 @@ internal sealed class UserNames(string? site, string scheme, string userIdClaim)
 {
     private const string LabelStart = "holdfast";
 
-    /// <summary>This application's name in the <see cref="SiteList"/>.</summary>
-    public string Site { get; } = $"{site}\0{scheme}";
+    /// <summary>True for a scheme with a provider of its own. 0.6 stored its logins without the application's name.</summary>
+    public bool WasUnnamed { get; init; }
+
+    /// <summary>This application's names in the <see cref="SiteList"/>.</summary>
+    public string[] SiteNames => field ??= WasUnnamed ? [$"{site}\0{scheme}", $"\0{scheme}"] : [$"{site}\0{scheme}"];
 
     public static string OwnerOf(string siteName, string userId) => LoginKey.Hash($"{siteName}\0{userId}");
 
-    public string OwnerOf(string userId) => OwnerOf(Site, userId);
+    public string OwnerOf(string userId) => OwnerOf(SiteNames[0], userId);
 
     /// <summary>Returns null for a user without an id.</summary>
     public string? OwnerOf(ClaimsPrincipal user) => IdOf(user) is { } id ? OwnerOf(id) : null;

@@ -122,6 +122,8 @@ internal sealed partial class LoginIndex(Connection connection, TimeProvider tim
             )
         ) == 1;
 
+    public bool IsUseDue(LoginRecord record) => Now - record.LastUsed >= s_lastUseStep;
+
     /// <summary>Only the first use of a new cookie waits for its write, which ends all other cookies of the login.</summary>
     /// <param name="staysOpen">A Blazor tab or a hub's connection outlives its ticket. Its login must stay listed, so that it can still be ended.</param>
     /// <returns>False if another new cookie was used first.</returns>
@@ -132,7 +134,7 @@ internal sealed partial class LoginIndex(Connection connection, TimeProvider tim
         {
             await connection.RenewOrWarnAsync(async () => isValid = await WriteAsync());
         }
-        else if (Now - record.LastUsed >= s_lastUseStep || (staysOpen && record.Expires - Now < s_margin / 2))
+        else if (IsUseDue(record) || (staysOpen && record.Expires - Now < s_margin / 2))
         {
             connection.RenewInBackground(cookie.Login.Id, WriteAsync);
         }

@@ -101,7 +101,7 @@ internal static class LoginScripts
               if rank >= maxSites or site.expiry <= now then redis.call('HDEL', key, site.name) end
             end
 
-            if expiryOf(get(ARGV[2]) or '') < expiryOf(ARGV[3]) then put(ARGV[2], ARGV[3]) end
+            if expiryOf(get(ARGV[2]) or '') <= expiryOf(ARGV[3]) then put(ARGV[2], ARGV[3]) end
             return 0
             """;
 

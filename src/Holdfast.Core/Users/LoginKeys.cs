@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -13,11 +12,6 @@ internal sealed record LoginPlace(byte[] Index, string Field);
 
 /// <summary>The parts of a stored login that are not encrypted.</summary>
 internal sealed record StoredLogin(string Field, long ExpiresAtMs, long LastUsedMs, long StartedMs);
-
-/// <summary>An application in the list of sites.</summary>
-/// <param name="Name">Its application name of Data Protection, as an operator can type it.</param>
-/// <param name="StoredName">What the names of its indexes are derived from. It also has the scheme.</param>
-internal sealed record LoginSite(int Database, string Name, string StoredName);
 
 /// <summary>What the server knows of the keys of the package Holdfast.AspNetCore. docs/internals/design/logins.md describes them.</summary>
 internal static partial class LoginKeys
@@ -44,14 +38,10 @@ internal static partial class LoginKeys
 
     public static bool IsSiteList(SessionKey key) => key.Equals(SitesIn(Databases.DatabaseOf(key.Utf8.Span)!.Value));
 
-    public static SessionKey IndexOf(LoginSite site, string userId)
+    public static SessionKey IndexOf(int database, string storedName, string userId)
     {
-        var owner = Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes($"{site.StoredName}\0{userId}")),
-            0,
-            HashBytes
-        );
-        return Databases.KeyOf(site.Database, Encoding.ASCII.GetBytes(Prefix + owner));
+        var owner = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{storedName}\0{userId}")), 0, HashBytes);
+        return Databases.KeyOf(database, Encoding.ASCII.GetBytes(Prefix + owner));
     }
 
     /// <summary>The history has a record under this name when a login has ended. It is no stored key.</summary>
@@ -89,19 +79,6 @@ internal static partial class LoginKeys
                 Encoding.UTF8.GetBytes(Prefix + field[LinkField.Length..])
             )
             : null;
-
-    /// <summary>Returns null for a value that another program has written.</summary>
-    public static LoginSite? ReadSite(int database, string value)
-    {
-        if (value.Split(' ') is not [_, var encoded, ..] || !Base64Url.IsValid(encoded))
-        {
-            return null;
-        }
-
-        var stored = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded));
-        var name = string.Concat(stored.Split('\0')[0].Select(letter => char.IsControl(letter) ? '?' : letter));
-        return new(database, name is "" ? "unnamed" : name, stored);
-    }
 
     [GeneratedRegex(@"(?<![\w.])hf\.(?<owner>[0-9a-f]{40})\.(?<id>[0-9a-f]{40})\.", RegexOptions.ExplicitCapture)]
     private static partial Regex Cookie();

@@ -39,7 +39,7 @@ internal sealed record LoginChoice(List<IndexedLogins> Indexes, string? Field = 
     )
     {
         var all = (await new PackageLogins(service).FindUserAsync(userId, databases)).ToList();
-        var named = all.FindAll(site => site.Key.Name == (siteName ?? site.Key.Name));
+        var named = all.FindAll(site => siteName is null || site.Key.HasName(siteName));
         var used = named.FindAll(site =>
             site.Any(index => index.Logins.Exists(login => login.ExpiresAtMs > service.Store.NowMs))
         );
@@ -62,6 +62,6 @@ internal sealed record LoginChoice(List<IndexedLogins> Indexes, string? Field = 
     private static LoginChoice Refuse(string obstacle) => new([], Obstacle: obstacle);
 
     private static string Describe(List<IGrouping<LoginSite, IndexedLogins>> sites) =>
-        string.Join(", ", sites.Take(MaxNamedSites).Select(site => $"'{site.Key.Name}' in database {site.Key.Database}"))
+        string.Join(", ", sites.Take(MaxNamedSites).Select(site => $"'{site.Key.Label}' in database {site.Key.Database}"))
         + (sites.Count > MaxNamedSites ? ", and more" : "");
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Admin;
+using Holdfast.Users;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -161,7 +162,8 @@ internal static partial class EndCommand
                 ? "this user has no login. Check the id: it is the claim NameIdentifier, or else sub, or else the name."
             : request.IsSearch
                 ? "nothing matches. Check the prefix, the text, and that the application neither encrypts nor compresses its sessions."
-            : "no live session has this key. Give only the session's cookie, add --key-prefix, or see 'holdfast sessions why'.",
+            : LoginKeys.FindInCookies(request.Key!) is [_] ? "this login has already ended. 'holdfast sessions why' says when."
+            : "no live session has this key. Give only the session's cookie, add --key-prefix, use --user, or see 'holdfast sessions why'.",
         ];
         return string.Join('\n', gaps.OfType<string>()) is [_, ..] problem
             ? terminal.Fail(problem, ExitCode.Failure)

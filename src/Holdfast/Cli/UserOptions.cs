@@ -13,5 +13,9 @@ internal sealed class UserOptions
         };
 
     public Option<string?> Site { get; } =
-        new("--site") { Description = "The application name of that site, if there are several.", HelpName = "NAME" };
+        new("--site")
+        {
+            Description = "That site, if there are several: its application name, alone or as NAME:SCHEME.",
+            HelpName = "NAME",
+        };
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Move;
 using Xunit;
 
@@ -27,19 +28,33 @@ public abstract partial class SiteShapeContract
     [Fact]
     public async Task The_operator_must_name_the_site_if_two_have_logins_of_an_id()
     {
-        await Task.WhenAll(StartAsync(_site), StartAsync(_other));
+        await StartAsync(_site, options => options.DataProtectionProvider = ProviderOf(_site, "own"));
+        await StartAsync(_other, options => options.DataProtectionProvider = ProviderOf(_other, "own"));
         var (inShop, inBlog, another) = (
             await _site.LogInAsync("17"),
             await _other.LogInAsync("17"),
             await _site.LogInAsync("170")
         );
 
-        Assert.Contains("'blog' in database 0", await RunAsync(1, "end", "--user", "17", "--yes"));
+        Assert.Contains("'blog:Cookies' in database 0", await RunAsync(1, "end", "--user", "17", "--yes"));
         Assert.Contains("found 1 session", await RunAsync(0, "end", "--user", "17", "--site", "shop"));
         Assert.Equal("17", await _site.WhoAsync(inShop));
-        Assert.Contains("ended 1 session", await RunAsync(0, "end", "--user", "17", "--site", "shop", "--yes"));
+        Assert.Contains("ended 1 session", await RunAsync(0, "end", "--user", "17", "--site", "shop:Cookies", "--yes"));
 
         Assert.Equal(("nobody 170", "17"), (await _site.WhoAsync(inShop, another), await _other.WhoAsync(inBlog)));
+    }
+
+    [Fact]
+    public async Task For_the_operator_applications_that_share_a_cookie_are_one_site()
+    {
+        await StartAsync(_site);
+        await StartAsync(_other, options => options.DataProtectionProvider = ProviderOf(_site, "shop"));
+        string?[] cookies = [await _site.LogInAsync("7"), await _other.LogInAsync("7")];
+        Assert.Equal("7 7", await _site.WhoAsync(cookies));
+
+        Assert.Contains("ended 2 sessions", await RunAsync(0, "end", "--user", "7", "--yes"));
+
+        Assert.Equal("nobody nobody", await _site.WhoAsync(cookies));
     }
 
     [Fact]
@@ -49,6 +64,8 @@ public abstract partial class SiteShapeContract
         var cookies = await Task.WhenAll("ada ada ada ada".Split(' ').Select(_site.LogInAsync));
         Assert.StartsWith("LIVE", await RunAsync(0, "why", $"theme=dark; {cookies[0]}"));
         Assert.Contains("The user has 4 logins", await RunAsync(0, "why", "--user", "ada"));
+
+        Assert.Equal("nobody", await _site.WhoAsync(Regex.Replace(cookies[0]!, @"(?<==hf\.)\w+", new string('0', 40))));
 
         await _site.LogOutAsync(cookies[0]);
         await RunAsync(0, "end", cookies[1]!, "--yes");

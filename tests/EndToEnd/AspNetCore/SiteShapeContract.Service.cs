@@ -136,8 +136,10 @@ public abstract partial class SiteShapeContract
             context => context.SignInAsync(Site.User("ada", new Claim("token", new('t', length))));
     }
 
-    [Fact]
-    public async Task A_static_file_needs_Holdfast_only_if_it_needs_authorization()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_static_file_needs_Holdfast_only_if_it_needs_authorization(bool routesAfterAuthentication)
     {
         await using Route route = new(_store.Address.Port);
         await _site.StartAsync(
@@ -147,6 +149,11 @@ public abstract partial class SiteShapeContract
                     .AddAuthorization(),
             app =>
             {
+                if (routesAfterAuthentication)
+                {
+                    app.UseRouting().UseAuthorization(); // as in the templates
+                }
+
                 StaticAssetDescriptor file = new() { Route = "", AssetPath = "" };
                 app.MapGet("/site.css", () => "public").WithMetadata(file);
                 app.MapGet("/report.pdf", () => "private").WithMetadata(file).RequireAuthorization();

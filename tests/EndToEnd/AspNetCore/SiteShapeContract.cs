@@ -31,17 +31,18 @@ public abstract partial class SiteShapeContract(SharedPostgres? postgres) : IAsy
     public async Task Unrelated_sites_with_providers_of_their_own_leave_each_others_user_alone()
     {
         var (ofSite, ofOther) = (ProviderOf(_site, "own"), ProviderOf(_other, "own"));
-        await _other.StartAsync(services => Configure(services, options => options.DataProtectionProvider = ofOther));
-        var old = await _other.LogInAsync("1");
+        await using Site namesake = new("shop", _site.Time.GetUtcNow());
+        await namesake.StartAsync(services => Configure(services, options => options.DataProtectionProvider = ofOther));
+        var old = await namesake.LogInAsync("1");
         await StartAsync(_site, options => options.DataProtectionProvider = ofSite);
-        await StartAsync(_other, options => options.DataProtectionProvider = ofOther);
-        var (mine, theirs) = (await _site.LogInAsync("1"), await _other.LogInAsync("1"));
+        await StartAsync(namesake, options => options.DataProtectionProvider = ofOther);
+        var (mine, theirs) = (await _site.LogInAsync("1"), await namesake.LogInAsync("1"));
         Assert.Single(await _site.Logins.ListAsync("1"));
 
-        await _site.Logins.EndAsync("1", Assert.Single(await _other.Logins.ListAsync("1")).Id);
+        await _site.Logins.EndAsync("1", Assert.Single(await namesake.Logins.ListAsync("1")).Id);
         await _site.Logins.EndAllAsync("1");
 
-        Assert.Equal(("nobody", "1 1"), (await _site.WhoAsync(mine), await _other.WhoAsync(theirs, old)));
+        Assert.Equal(("nobody", "1 1"), (await _site.WhoAsync(mine), await namesake.WhoAsync(theirs, old)));
     }
 
     [Theory]
@@ -84,6 +85,8 @@ public abstract partial class SiteShapeContract(SharedPostgres? postgres) : IAsy
     {
         await StartAsync(_site);
         var earlier = await _site.LogInAsync("ada");
+        await _site.StartAsync(_ => { });
+        var old = await Task.WhenAll(_site.LogInAsync("bob"), _site.LogInAsync("bob"));
         await _site.StartAsync(services =>
             services.AddHoldfastLogins(_store.Connection).AddSingleton<IClaimsTransformation, AddsId>()
         );
@@ -92,6 +95,10 @@ public abstract partial class SiteShapeContract(SharedPostgres? postgres) : IAsy
             _site.Logins.EndAllAsync(context.User.FindFirstValue(ClaimTypes.NameIdentifier)!)
         );
         Assert.Equal("nobody", await _site.WhoAsync(earlier));
+
+        Assert.Equal("bob", await _site.WhoAsync(old[0]));
+        await _site.Logins.EndAllAsync("id of bob");
+        Assert.Equal("nobody nobody", await _site.WhoAsync(old));
 
         var cookie = await _site.LogInAsync("ada");
         var finish = await _site.BeginSlowPageAsync(cookie, context => context.SignInAsync(context.User));

@@ -30,13 +30,15 @@ internal sealed class PackageLogins(SessionService service)
         List<(LoginSite Site, IndexedLogins Index)> found = [];
         foreach (var database in databases)
         {
-            var sites = (await ReadFieldsAsync(LoginKeys.SitesIn(database))).Select(one =>
-                LoginKeys.ReadSite(database, one.Value)
-            );
-            foreach (var site in sites.OfType<LoginSite>().Distinct())
+            var sites = LoginSite.Parse(database, (await ReadFieldsAsync(LoginKeys.SitesIn(database))).Select(one => one.Value));
+            foreach (var (site, name) in sites.SelectMany(site => site.StoredNames, (site, name) => (site, name)))
             {
-                var named = await ReadAsync(LoginKeys.IndexOf(site, userId));
-                found.Add((site, named));
+                var named = await ReadAsync(LoginKeys.IndexOf(database, name, userId));
+
+                // A mark in the index without a name would also end the old cookies of unrelated sites.
+                found.AddRange(
+                    name is ['\0', ..] && named.Logins is [] && name != site.StoredNames.First() ? [] : [(site, named)]
+                );
                 foreach (var link in named.Links)
                 {
                     found.Add((site, await ReadAsync(link)));
@@ -44,8 +46,7 @@ internal sealed class PackageLogins(SessionService service)
             }
         }
 
-        // A site can have several schemes.
-        return found.ToLookup(one => one.Site with { StoredName = "" }, one => one.Index);
+        return found.ToLookup(one => one.Site, one => one.Index);
     }
 
     /// <summary>As the package's <c>EndAllAsync</c>: if the storage has no room for the mark, the known logins still end.</summary>

@@ -61,8 +61,8 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         encrypter == "Laravel"
             ? "On a web server, 'php artisan tinker' prints the id for Str::afterLast(Crypt::decryptString(urldecode('COOKIE')), '|'). "
                 + "Ask again with that id."
-            : "In the application, unprotect the cookie's Base64 with the IDataProtector for \"SessionMiddleware\", and ask again with the "
-                + "result. For a login that Holdfast.AspNetCore 0.6 has begun, give the user's id with --user instead.";
+            : "For a login, give the user's id with --user instead. For an ISession, unprotect the cookie's Base64 in the application with the "
+                + "IDataProtector for \"SessionMiddleware\", and ask again with the result.";
 
     private static (bool, bool, long, bool, long) Rank(KeyFacts key) =>
         (
