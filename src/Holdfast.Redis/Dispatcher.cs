@@ -58,9 +58,9 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 server.Sessions.Users.Applications.NoteServed(client.Address);
             }
 
-            if (reply.Number > 0 && call.Command is { Name: "HDEL" } && LoginKeys.IsIndex(call.Key))
+            if (reply.Kind == ReplyKind.Integer && call.KeyCount == 1 && LoginKeys.IsIndex(call.KeyAt(0)))
             {
-                server.Sessions.Users.NoteLoginsEnded(call.Key, call.Arguments.From(2), reply.Number, client.Origin);
+                NoteLogins(call, reply.Number);
             }
         }
 
@@ -184,6 +184,20 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         }
 
         return (error.Outcome, Reply.Error(error.Message));
+    }
+
+    /// <summary>Holdfast.AspNetCore ends logins with HDEL, and begins one with a script that gets the name of its mark.</summary>
+    private void NoteLogins(Call call, long reply)
+    {
+        const int MarkAt = 7;
+        if (call.Command!.Name == "HDEL")
+        {
+            server.Sessions.Users.NoteLoginsEnded(call.Key, call.Arguments.From(2), reply, call.Client.Origin);
+        }
+        else if (reply >= 0 && call.Arguments.Count > MarkAt && call.Arguments[MarkAt].Span.SequenceEqual(LoginKeys.NewMark))
+        {
+            server.Sessions.Users.NoteLoginBegun();
+        }
     }
 
     /// <summary>The reply of EXEC has the errors of its commands.</summary>

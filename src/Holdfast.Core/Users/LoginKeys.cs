@@ -30,6 +30,8 @@ internal static partial class LoginKeys
     /// <summary>No cookie of the package lasts longer.</summary>
     public static TimeSpan MaxCookieAge { get; } = TimeSpan.FromDays(399);
 
+    public static ReadOnlySpan<byte> NewMark => "new:"u8;
+
     public static SessionKey SitesIn(int database) => Databases.KeyOf(database, Encoding.ASCII.GetBytes($"{Prefix}sites"));
 
     /// <summary>Whether a key has the logins of a user.</summary>

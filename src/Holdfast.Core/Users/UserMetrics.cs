@@ -16,12 +16,7 @@ internal static class UserMetrics
             null,
             "Sessions that this instance has served in the last five minutes."
         );
-        meter.CreateObservableCounter(
-            "holdfast_logins_total",
-            () => users.Sample.Logins,
-            null,
-            "New sessions that were read again."
-        );
+        meter.CreateObservableCounter("holdfast_logins_total", () => users.Logins, null, "New sessions that were read again.");
         meter.CreateObservableCounter(
             "holdfast_logouts_total",
             () => users.Logouts,

@@ -34,6 +34,7 @@ internal sealed class UserWatch
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
     private readonly LossAlarm _alarm;
+    private long _begunLogins;
     private long _endedLogins;
     private long _ticks;
     private long _proxiedUntilTick;
@@ -79,7 +80,10 @@ internal sealed class UserWatch
 
     public SessionSample Sample { get; }
 
-    /// <summary>The sample sees only deleted keys. A logout of Holdfast.AspNetCore removes a field.</summary>
+    /// <summary>The sample sees only keys. A login of Holdfast.AspNetCore is a field.</summary>
+    public long Logins => Sample.Logins + Volatile.Read(ref _begunLogins);
+
+    /// <inheritdoc cref="Logins"/>
     public long Logouts => Sample.Logouts + Volatile.Read(ref _endedLogins);
 
     /// <summary>Whether another instance has run since a time of the store's clock.</summary>
@@ -97,7 +101,7 @@ internal sealed class UserWatch
     public static bool MayCostCookie(bool hasFailed, TimeSpan took) => hasFailed || took >= s_shortestClientTimeout;
 
     public UserReport Read() =>
-        new(Sample.InUse, Sample.Logins, Logouts, _misses.Read())
+        new(Sample.InUse, Logins, Logouts, _misses.Read())
         {
             IsEstimate = Sample.Weight > 1,
             Loss = _alarm.Current,
@@ -114,6 +118,8 @@ internal sealed class UserWatch
             _misses.Note(key, use.Expired, nowMs);
         }
     }
+
+    public void NoteLoginBegun() => Interlocked.Increment(ref _begunLogins);
 
     /// <summary>For fields that were taken out of an index of Holdfast.AspNetCore.</summary>
     /// <param name="removed">How many of them were there.</param>

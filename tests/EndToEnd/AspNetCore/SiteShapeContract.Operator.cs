@@ -58,7 +58,7 @@ public abstract partial class SiteShapeContract
     }
 
     [Fact]
-    public async Task A_cookie_leads_to_its_login_and_the_status_counts_each_logout()
+    public async Task A_cookie_leads_to_its_login_and_the_status_counts_each_login_and_logout()
     {
         await StartAsync(_site);
         var cookies = await Task.WhenAll("ada ada ada ada".Split(' ').Select(_site.LogInAsync));
@@ -77,7 +77,9 @@ public abstract partial class SiteShapeContract
         await _site.Logins.EndAllAsync("ada");
 
         using HttpClient http = new();
-        Assert.Matches(@"\nholdfast_logouts_total\S* 4\n", await http.GetStringAsync(new Uri(_store.Instance.Admin, "metrics")));
+        var metrics = await http.GetStringAsync(new Uri(_store.Instance.Admin, "metrics"));
+        Assert.Matches(@"\nholdfast_logins_total\S* 4\n", metrics);
+        Assert.Matches(@"\nholdfast_logouts_total\S* 4\n", metrics);
     }
 
     /// <summary>Returns all output on one line.</summary>

@@ -104,6 +104,7 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds)
         foreach (var session in Sessions.Where(one => kinds.Counts(one.Likeness)))
         {
             var (isLogin, isLogout) = session.TakeCounts(nowMs);
+            isLogin &= !LoginKeys.IsIndex(session.Key); // its logins are counted one by one
             (Logins, Logouts) = (Logins + (isLogin ? Weight : 0), Logouts + (isLogout ? Weight : 0));
             inUse += session.IsInUse(nowMs) ? Weight : 0;
         }
