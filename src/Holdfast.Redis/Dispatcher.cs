@@ -58,7 +58,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 server.Sessions.Users.Applications.NoteServed(client.Address);
             }
 
-            if (reply.Kind == ReplyKind.Integer && call.KeyCount == 1 && LoginKeys.IsIndex(call.KeyAt(0)))
+            if (reply.Kind == ReplyKind.Integer)
             {
                 NoteLogins(call, reply.Number);
             }
@@ -189,12 +189,14 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
     /// <summary>Holdfast.AspNetCore ends logins with HDEL, and begins one with a script that gets the name of its mark.</summary>
     private void NoteLogins(Call call, long reply)
     {
+        const int KeyOfScriptAt = 3;
         const int MarkAt = 7;
-        if (call.Command!.Name == "HDEL")
+        var words = call.Arguments;
+        if (call.Command is { Name: "HDEL" } && LoginKeys.IsIndex(call.Key))
         {
-            server.Sessions.Users.NoteLoginsEnded(call.Key, call.Arguments.From(2), reply, call.Client.Origin);
+            server.Sessions.Users.NoteLoginsEnded(call.Key, words.From(2), reply, call.Client.Origin);
         }
-        else if (reply >= 0 && call.Arguments.Count > MarkAt && call.Arguments[MarkAt].Span.SequenceEqual(LoginKeys.NewMark))
+        else if (reply >= 0 && words.Count > MarkAt && LoginKeys.BeginsLogin(words[KeyOfScriptAt].Span, words[MarkAt].Span))
         {
             server.Sessions.Users.NoteLoginBegun();
         }

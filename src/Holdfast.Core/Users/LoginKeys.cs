@@ -30,7 +30,9 @@ internal static partial class LoginKeys
     /// <summary>No cookie of the package lasts longer.</summary>
     public static TimeSpan MaxCookieAge { get; } = TimeSpan.FromDays(399);
 
-    public static ReadOnlySpan<byte> NewMark => "new:"u8;
+    /// <summary>Whether these arguments of a script are those with which the package adds a new login.</summary>
+    public static bool BeginsLogin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> mark) =>
+        mark.SequenceEqual("new:"u8) && key.StartsWith(s_prefix);
 
     public static SessionKey SitesIn(int database) => Databases.KeyOf(database, Encoding.ASCII.GetBytes($"{Prefix}sites"));
 
