@@ -180,7 +180,12 @@ internal static class ConfigurationRules
             yield return (["sessions.key_databases"], $"no client can use that database: give numbers below redis.databases ({options.Redis.DatabaseCount})");
         }
 
-        foreach (var error in options.FinalLogout.Check())
+        if (options.SessionKeys.Frameworks.Any(named => named.Database >= options.Redis.DatabaseCount))
+        {
+            yield return (["sessions.frameworks"], $"no client can use that database: give a number below redis.databases ({options.Redis.DatabaseCount})");
+        }
+
+        foreach (var error in options.FinalLogout.Check(hasFrameworks: options.SessionKeys.Frameworks.Count > 0))
         {
             yield return error;
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Access;
+using Holdfast.Frameworks;
 using Holdfast.Sessions;
 
 namespace Holdfast.Configuration;
@@ -181,6 +182,23 @@ internal static class SettingFormat
                 : null;
         },
         value => value.Count == 0 ? null : $"[{string.Join(", ", value.Select(Quote))}]");
+
+    /// <summary>A YAML list, or text with commas. An item of the list may have commas too.</summary>
+    public static SettingFormat<IReadOnlyList<NamedFramework>> FrameworkList() => new(
+        $"one or more of {string.Join(", ", FrameworkTable.All.Select(row => row.Name).Order(StringComparer.Ordinal))}, "
+            + "each with a prefix and a database if it needs them, as in 'express,prefix=shop:,database=1'",
+        (entry, out value) =>
+        {
+            var items = entry.Kind is EntryKind.List or EntryKind.Section ? entry.Items : [entry.Text];
+            var words = (items ?? []).SelectMany(item => item.Split(',', StringSplitOptions.TrimEntries));
+            var wrong = NamedFramework.Parse(words, out var named);
+            value = named;
+            return items is null ? ", with quotes around each item that has a colon"
+                : wrong is not null ? $", found '{Abbreviate(wrong)}'"
+                : named.Count == 0 ? ", found none"
+                : null;
+        },
+        value => value.Count == 0 ? null : $"[{string.Join(", ", value.Select(named => Quote(named.ToString())))}]");
 
     /// <summary>A YAML list, or text with commas or spaces. The value has commas. An empty host is valid only alone.</summary>
     public static SettingFormat<string> HostList(string description, Func<string, bool> isValid) => new(

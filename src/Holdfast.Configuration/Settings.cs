@@ -4,6 +4,7 @@ using Holdfast.Embedded;
 using Holdfast.Sessions;
 using OpenTelemetry.Exporter;
 using static Holdfast.Configuration.SettingFormat;
+using static Holdfast.Configuration.SettingTexts;
 
 namespace Holdfast.Configuration;
 
@@ -192,25 +193,27 @@ internal static class Settings
             OptionalText("letters as in Redis, such as Egx", text => Messaging.KeyEventClasses.Parse(text) is not null),
             o => ref o.Redis.NotifyKeyspaceEvents,
             "Turns on the [key events](../connect/redis.md#key-events) `del` and `expired`. A client can change it with `CONFIG SET`."),
+        Create("sessions.frameworks", FrameworkList(), o => ref o.SessionKeys.Frameworks,
+            "The [frameworks of your site](../connect/frameworks.md#name-your-framework). Their logouts become final, and their keys are the sessions."),
         Create("sessions.history", Duration(TimeSpan.FromMinutes(1), TimeSpan.FromHours(168)), o => ref o.History,
             "For this long, the storage remembers [how a key has ended](../operate/monitoring.md#the-history-of-keys)."),
         Create("sessions.key_prefixes",
             List("one or more prefixes of keys, not empty and without '*' at the end", text => text is [.., not '*']),
             o => ref o.SessionKeys.Prefixes,
-            "The [alarm](../operate/monitoring.md#which-keys-are-sessions) takes only keys with one of these prefixes for sessions. Without this and the next setting, it guesses."),
+            "The [alarm](../operate/monitoring.md#which-keys-are-sessions) takes only keys with one of these prefixes for sessions, beside those of `sessions.frameworks`."),
         Create("sessions.key_databases",
             List("one or more numbers of databases", text => text is { Length: > 0 and <= 4 } && text.All(char.IsAsciiDigit)),
             o => ref o.SessionKeys.Databases,
-            "The alarm takes only keys in these databases for sessions."),
+            "The alarm takes only keys in these databases for sessions, beside those of `sessions.frameworks`."),
         Create("sessions.renewal_slack", Duration(TimeSpan.Zero, TimeSpan.FromHours(24)),
             o => o.Storage.Postgres.RenewalSlack, (o, v) => o.Storage.Postgres.RenewalSlack = v,
             "On PostgreSQL, a renewed key may expire so much later, and [most renewals need no commit](../storage/postgres.md#renew-without-a-commit); `0s` for off."),
         Create("sessions.final_logout", Duration(TimeSpan.Zero, TimeSpan.FromHours(1)), o => ref o.FinalLogout.Time,
-            "For this long after the delete of a session, a write to its key is [acknowledged and dropped](../connect/logouts.md); `0s` for off."),
+            "For this long after the delete of a session, a write to its key is [acknowledged and dropped](../connect/logouts.md). `0s` means 60 seconds for `sessions.frameworks`, and off for other keys."),
         Create("sessions.final_logout_prefixes",
             List("one or more prefixes of keys, not empty and without '*' at the end", text => text is [.., not '*']),
             o => ref o.FinalLogout.Prefixes,
-            "The key prefixes to which `sessions.final_logout` applies, in all databases. Each of the two settings needs the other."),
+            "The key prefixes to which `sessions.final_logout` also applies, in all databases. They need a time there."),
         Create("listing.key_file", NonEmptyText("a file's path").AsPath(), o => ref o.ListingKeyFile,
             "A file with at least 32 secret bytes, outside the data folder. With it, each key is also stored encrypted, so that [`SCAN` and `KEYS`](../connect/redis.md#listing) work."),
         Create("listing.previous_key_file", NonEmptyText("a file's path").AsPath(), o => ref o.PreviousListingKeyFile,
@@ -379,21 +382,4 @@ internal static class Settings
         var closed = path.EndsWith('/') ? path : path + "/";
         return closed.StartsWith('/') ? closed : "/" + closed;
     }
-
-    private static bool IsPath(string text) => text.Length <= 1024 && text.All(letter => letter is > ' ' and < '\x7f' and not ('?' or '#'));
-
-    private static bool IsWord(string text) => text.Length is > 0 and <= 255 && text.All(letter => letter is > ' ' and < '\x7f');
-
-    private static bool IsHostOrEmpty(string text) => text.Length == 0 || IsHost(text);
-
-    private static bool IsHost(string text) =>
-        text.Length is > 0 and <= 255 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_' or ':' or '[' or ']' or '%');
-
-    private static bool IsIdentifier(string text) =>
-        text.Length is > 0 and <= 48 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_');
-
-    private static bool IsHeaderList(string text) => text.Length <= 8192
-        && text.All(letter => letter is >= ' ' and <= '~')
-        && text.Split(',').All(header => header.Split('=', 2) is [var name, _] && name.Trim().Length > 0
-            && name.Trim().All(letter => char.IsAsciiLetterOrDigit(letter) || "!#$%&'*+-.^_`|~".Contains(letter, StringComparison.Ordinal)));
 }

@@ -4,14 +4,13 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 using Holdfast.Transactions;
-using Holdfast.Users;
-using Holdfast.Users.History;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace Holdfast.Http;
@@ -66,11 +65,11 @@ internal sealed class SessionEndpoint(
             var problem = _checks.FindProblem(context, path, operation, out var caller, out var life, out var wait);
             if (caller is not null)
             {
-                sessions.Users.Applications.NoteServed(Refusals.NameOf(context.Connection.RemoteIpAddress));
+                sessions.Users.NoteServed(Refusals.NameOf(context.Connection.RemoteIpAddress));
             }
             else if (problem == ProblemDetails.NotAuthorized)
             {
-                sessions.Users.Applications.NoteRefused(
+                sessions.Users.NoteRefused(
                     Refusals.NameOf(context.Connection.RemoteIpAddress),
                     MemoryMarshal.AsBytes(request.Headers.Authorization.ToString().AsSpan())
                 );
@@ -172,9 +171,9 @@ internal sealed class SessionEndpoint(
 
             var (hasFailed, took) = (status is >= StatusCodes.Status500InternalServerError or RequestMetrics.ClientGone, time.GetElapsedTime(started, ended));
             metrics.RecordHttp(method, status, took);
-            if (UserWatch.MayCostCookie(hasFailed, took) && !key.Utf8.IsEmpty)
+            if ((hasFailed || took >= Trouble.SlowFrom) && !key.Utf8.IsEmpty)
             {
-                sessions.Users.NoteTrouble([key], hasFailed, took, operation.HasFlag(Operation.Read));
+                sessions.Users.NoteTrouble([key], new(hasFailed, took, IsLostRead: hasFailed && operation.HasFlag(Operation.Read)));
             }
 
             if (span is not null)

@@ -1,3 +1,5 @@
+using Holdfast.Frameworks;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
@@ -6,7 +8,6 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
-using Holdfast.Users;
 
 namespace Holdfast.Redis;
 
@@ -55,7 +56,13 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             metrics.CountLookups(command.Effect, operation);
             if (call.KeyCount > 0 && client.Login.Credential is not null)
             {
-                server.Sessions.Users.Applications.NoteServed(client.Address);
+                server.Sessions.Users.NoteServed(client.Address);
+            }
+
+            if (operation == Operation.Read && call.KeyCount == 1 && command.IsAdmitted)
+            {
+                var isCheck = call.Command!.Name == "EXISTS";
+                server.Sessions.Tombstones.Final.NoteRead(client.Notes, call.KeyAt(0), isCheck, command.Effect.Hits > 0);
             }
 
             if (reply.Kind == ReplyKind.Integer)
@@ -76,16 +83,11 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
             client.NoteWrite();
         }
 
-        if (client.Waiting.Fence is not null && command.IsAdmitted && call.KeyCount > 0)
-        {
-            server.Sessions.Users.NoteProxied();
-        }
-
         var ended = time.GetTimestamp();
         var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
-        if (command.IsAdmitted && UserWatch.MayCostCookie(hasFailed, took))
+        if (command.IsAdmitted && (hasFailed || took + call.Uncertainty >= Trouble.SlowFrom))
         {
-            server.Sessions.Users.NoteTrouble(call.NamedKeys(), hasFailed, took, operation.HasFlag(Operation.Read));
+            NoteTrouble(call, operation, hasFailed, took);
         }
 
         if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
@@ -154,7 +156,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         // A health check sends PING without a password.
         if (outcome == Outcome.NotLoggedIn && call.Command?.Operation is not (null or Operation.None))
         {
-            server.Sessions.Users.Applications.NoteRefused(client.Address);
+            server.Sessions.Users.NoteRefused(client.Address);
         }
 
         client.Database = command.Database;
@@ -184,6 +186,24 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         }
 
         return (error.Outcome, Reply.Error(error.Message));
+    }
+
+    /// <summary>After this process has stood still, only the client's hang-up shows that a command has waited for long.</summary>
+    /// <remarks>A proxy that hangs up on a silent instance has another one.</remarks>
+    private void NoteTrouble(Call call, Operation operation, bool hasFailed, TimeSpan took)
+    {
+        var (isProxied, isSlow) = (call.Client.Waiting.Fence is not null, took >= Trouble.SlowFrom);
+        var isLost = hasFailed || ((isSlow || !isProxied) && call.Client.Connection.Wire.HasClosed());
+        if (isLost || isSlow)
+        {
+            Trouble trouble = new(
+                hasFailed,
+                isSlow ? took : took + call.Uncertainty,
+                isLost && operation.HasFlag(Operation.Read),
+                isProxied
+            );
+            server.Sessions.Users.NoteTrouble(call.NamedKeys(), trouble);
+        }
     }
 
     /// <summary>Holdfast.AspNetCore ends logins with HDEL, and begins one with a script that gets the name of its mark.</summary>

@@ -71,12 +71,20 @@ groups:
           runbook_url: https://holdfast.example/docs/fix/README.md#certificateexpires
       # The instance has already confirmed the loss, so there is no "for". Instances that see the same cause share one alert.
       - alert: UsersLoggedOut
-        expr: max by (job, cause) (holdfast_users_lost) == 1
+        expr: max by (job, cause) (holdfast_users_lost{cause!="changed_cookies"}) == 1
         labels: { severity: page }
         annotations:
           summary: 'Many users of {{ $labels.job }} have lost their sessions at once. The likely cause is {{ $labels.cause }}'
           dashboard: https://grafana.example/d/holdfast-overview
           runbook_url: https://holdfast.example/docs/fix/README.md#usersloggedout
+      # This cause is only inferred from silence. One group of users that replaces another looks the same.
+      - alert: SessionsReplaced
+        expr: max by (job) (holdfast_users_lost{cause="changed_cookies"}) == 1
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The older sessions of {{ $labels.job }} have fallen silent, and logins have risen: a deployment may have changed the cookie'
+          dashboard: https://grafana.example/d/holdfast-overview
+          runbook_url: https://holdfast.example/docs/fix/README.md#sessionsreplaced
       - alert: SessionLoss
         expr: increase(holdfast_session_loss_confirmed_total[15m]) > 0
         labels: { severity: page }

@@ -234,10 +234,16 @@ tests:
       - { series: 'holdfast_users_lost{job="holdfast", instance="b", cause="flush"}', values: "0x7 1x20 0x20" }
       - { series: 'holdfast_users_lost{job="holdfast", instance="c", cause="flush"}', values: "0x49" }
       - { series: 'holdfast_users_lost{job="holdfast", instance="a", cause="short_ttl"}', values: "0x49" }
+      - { series: 'holdfast_users_lost{job="holdfast", instance="c", cause="changed_cookies"}', values: "0x7 1x20 0x20" }
     promql_expr_test:
       - { eval_time: 1m45s, expr: 'ALERTS{alertname="UsersLoggedOut", alertstate="firing"}', exp_samples: [] }
       - eval_time: 2m
         expr: ALERTS{alertname="UsersLoggedOut", alertstate="firing"}
         exp_samples:
           - { labels: 'ALERTS{alertname="UsersLoggedOut", alertstate="firing", cause="flush", job="holdfast", severity="page"}', value: 1 }
+      - eval_time: 2m
+        expr: ALERTS{alertname="SessionsReplaced", alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="SessionsReplaced", alertstate="firing", job="holdfast", severity="ticket"}', value: 1 }
+      - { eval_time: 8m, expr: 'ALERTS{alertname="SessionsReplaced", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 8m, expr: 'ALERTS{alertname="UsersLoggedOut", alertstate="firing"}', exp_samples: [] }

@@ -2,14 +2,17 @@ namespace Holdfast.Configuration;
 
 internal sealed class FinalLogoutOptions
 {
-    /// <summary>Zero for off.</summary>
+    /// <summary>For named frameworks, unless <see cref="Time"/> is set. Web servers usually end a page by then.</summary>
+    public static readonly TimeSpan TimeOfFrameworks = TimeSpan.FromSeconds(60);
+
+    /// <summary>Zero if it is not set.</summary>
     public TimeSpan Time;
 
-    /// <summary>Empty exactly if it is off.</summary>
+    /// <summary>They need a <see cref="Time"/>.</summary>
     public IReadOnlyList<string> Prefixes = [];
 
     /// <summary>Returns each mistake, with the paths of its settings.</summary>
-    public IEnumerable<(string[] Paths, string Message)> Check()
+    public IEnumerable<(string[] Paths, string Message)> Check(bool hasFrameworks)
     {
         const string TimePath = "sessions.final_logout";
         const string PrefixesPath = "sessions.final_logout_prefixes";
@@ -21,12 +24,12 @@ internal sealed class FinalLogoutOptions
             );
         }
 
-        if (Time > TimeSpan.Zero && Prefixes.Count == 0)
+        if (Time > TimeSpan.Zero && Prefixes.Count == 0 && !hasFrameworks)
         {
             yield return (
                 [TimePath],
                 $"given without {PrefixesPath}: name how the keys of sessions start, such as ['sess:'], "
-                    + "so that other keys can be written again after a delete"
+                    + "so that other keys can be written again after a delete. Or name your framework in sessions.frameworks"
             );
         }
 

@@ -1,10 +1,25 @@
+using Holdfast.Frameworks;
+
 namespace Holdfast.Configuration;
 
-/// <summary>Which keys are sessions. An empty list allows all, and with two empty lists Holdfast guesses.</summary>
+/// <summary>Which keys are sessions. With three empty lists, Holdfast goes by their form.</summary>
 internal sealed class SessionKeyOptions
 {
+    public IReadOnlyList<NamedFramework> Frameworks = [];
+
+    /// <summary>Further keys. If only this list or only the next one is empty, it allows all.</summary>
     public IReadOnlyList<string> Prefixes = [];
 
     /// <summary>Each is the number of a database.</summary>
     public IReadOnlyList<string> Databases = [];
+
+    /// <summary>All prefixes that the operator has written.</summary>
+    public IEnumerable<string> OwnPrefixes =>
+        Prefixes.Concat(Frameworks.Where(one => one.Prefix is not null).SelectMany(one => one.Prefixes));
+
+    /// <summary>The prefixes that the operator has written for one database, as they stand in the settings.</summary>
+    public IEnumerable<string> PrefixesIn(int database) =>
+        Prefixes.Concat(
+            Frameworks.Where(one => database == (one.Database ?? database)).Select(one => one.Prefix).OfType<string>()
+        );
 }

@@ -1,4 +1,4 @@
-using Holdfast.Users;
+using Holdfast.Observing;
 
 namespace Holdfast.Health;
 

@@ -1,5 +1,5 @@
+using Holdfast.Observing;
 using Holdfast.Telemetry;
-using Holdfast.Users;
 
 namespace Holdfast.Health;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Messaging.Shared;
+using Holdfast.Observing;
 using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
-using Holdfast.Users.History;
 
 namespace Holdfast.Messaging;
 
@@ -66,7 +66,7 @@ internal sealed class Broker
     public KeyEvents Events { get; }
 
     /// <summary>Gets the keys that the event <c>expired</c> removes.</summary>
-    public KeyHistory? History { get; init; }
+    public IUserObserver? Users { get; init; }
 
     /// <summary>They last as long as the service.</summary>
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops()

@@ -1,8 +1,8 @@
 using System.Text;
+using Holdfast.Observing;
 using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
-using Holdfast.Users.History;
 
 namespace Holdfast.Messaging;
 
@@ -71,7 +71,7 @@ internal sealed class KeyEvents
     {
         foreach (var (key, entry) in taken.Keys.Zip(taken.Entries))
         {
-            _broker.History?.Add(key, KeyRecord.Of(entry));
+            _broker.Users?.AddRecord(_broker.Users.PutOf(key, KeyRecord.Of(entry)));
         }
 
         _ = _broker.SendAsync([.. taken.Keys.SelectMany(key => KeyEvent.MessagesFor(Classes, KeyEvent.Expired, key))]);

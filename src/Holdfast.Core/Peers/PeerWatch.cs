@@ -86,11 +86,6 @@ internal sealed class PeerWatch : IDisposable
     public IReadOnlyList<InstanceRow>? ReadRows() =>
         _firstRound.Task.IsCompleted ? [.. Read().Where(peer => peer.State != PeerState.Gone).Select(peer => peer.Row)] : null;
 
-    /// <summary>Whether a peer serves now, or has renewed its row since that time. A dead peer stays listed for minutes.</summary>
-    public bool HadPeerSince(long sinceMs) =>
-        Array.Exists(_peers, peer => peer.State == PeerState.Serving)
-        || Array.Exists(_listed.Rows, row => row.NotedMs >= sinceMs);
-
     /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
     public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
         await _firstRound

@@ -7,7 +7,7 @@ internal static partial class LogoutLog
         700,
         LogLevel.Information,
         "A write was dropped, because its key was deleted less than {Seconds} s ago. If users cannot log in after a logout, "
-            + "the application uses ids again: remove its prefix from sessions.final_logout_prefixes"
+            + "the application uses ids again: remove it from sessions.final_logout_prefixes or sessions.frameworks"
     )]
     public static partial void WriteAfterLogoutDropped(this ILogger logger, double seconds);
 

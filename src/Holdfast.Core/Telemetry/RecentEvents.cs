@@ -3,6 +3,9 @@ namespace Holdfast.Telemetry;
 /// <summary>The last notable log lines, kept in memory for operators. Lines about a single request are left out.</summary>
 internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
 {
+    /// <summary>The id of the log line about a flush.</summary>
+    public const int FlushId = 772;
+
     public const int Capacity = 200;
     public const int MaxFlushes = 5;
 
@@ -43,7 +46,7 @@ internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
             }
 
             var node = _events.AddLast(added);
-            if (eventId.Id == Users.UserLog.FlushedId)
+            if (eventId.Id == FlushId)
             {
                 MergeOldFlushes(node);
             }

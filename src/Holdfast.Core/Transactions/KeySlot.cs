@@ -1,7 +1,7 @@
 using System.Buffers;
+using Holdfast.Observing;
 using Holdfast.Pages;
 using Holdfast.Sessions;
-using Holdfast.Users.History;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;

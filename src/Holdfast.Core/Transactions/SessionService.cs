@@ -6,6 +6,7 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Pages;
 using Holdfast.Pages.Repair;
@@ -16,8 +17,6 @@ using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Running;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
@@ -29,7 +28,8 @@ internal sealed class SessionService(
     IEntryStore store,
     IMeterFactory meters,
     TimeProvider time,
-    ILogger logger
+    ILogger logger,
+    IUserObserver users
 )
 {
     private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
@@ -78,7 +78,7 @@ internal sealed class SessionService(
 
     public RecentWriters Writers { get; } = new(time);
 
-    public PrefixCounts Prefixes { get; } = PrefixMetrics.Register(meters, new(options.SessionKeys.Prefixes, time));
+    public PrefixCounts Prefixes { get; } = PrefixMetrics.Register(meters, new([.. options.SessionKeys.OwnPrefixes], time));
 
     public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
 
@@ -93,8 +93,9 @@ internal sealed class SessionService(
 
     public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
 
-    public UserWatch Users { get; } =
-        new(store, options.History, meters, time, logger, options.Redis.DatabaseCount, options.SessionKeys);
+    public IUserObserver Users => users;
+
+    public SessionKeyOptions SessionKeys => options.SessionKeys;
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
@@ -110,7 +111,7 @@ internal sealed class SessionService(
 
     /// <remarks>The start asks for it first, before any request can.</remarks>
     public Broker Broker =>
-        field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus) { History = Users.History };
+        field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus) { Users = users };
 
     /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
     public IOldBus? OldBus { private get; init; }

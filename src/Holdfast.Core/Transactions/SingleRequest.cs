@@ -2,12 +2,11 @@ using System.Buffers;
 using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Threading;
 using Holdfast.Transactions.Running;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
@@ -41,7 +40,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     public string Address => Refusals.NameOf(Client);
 
-    public IdChanges? IdChanges => null;
+    public ConnectionNotes? Notes => null;
 
     public int CommandCount => 1;
 

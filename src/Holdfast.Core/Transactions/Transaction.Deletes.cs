@@ -1,8 +1,8 @@
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Running;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 

@@ -1,11 +1,11 @@
 using System.Buffers;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Running;
-using Holdfast.Users.History;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;

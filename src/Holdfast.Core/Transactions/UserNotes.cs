@@ -1,6 +1,5 @@
+using Holdfast.Observing;
 using Holdfast.Sessions;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions;
 
@@ -24,14 +23,14 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
                     Misses = slot.Misses,
                     Size = slot.Value?.Size ?? slot.Body.Length,
                 };
-                users.Note(slot.Key, use, slot.Requester, nowMs);
+                users.NoteUse(slot.Key, use, slot.Requester, nowMs);
             }
         }
 
-        unsentRecords?.ForEach(users.History.Add);
+        unsentRecords?.ForEach(users.AddRecord);
         if (flushes is not null)
         {
-            users.Flushes.NoteCommitted(flushes);
+            users.NoteFlushed(flushes);
             service.Keyspace?.Forget();
         }
     }
@@ -39,8 +38,8 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
     /// <summary>Returns a history record for each deleted key and flushed database; null for none.</summary>
     public List<Change>? ListRecords(KeySlot[] slots)
     {
-        var history = service.Users.History;
-        var records = flushes is null ? null : service.Users.Flushes.PutsOf(flushes);
+        var history = service.Users;
+        var records = flushes is null ? null : history.PutsOf(flushes);
         foreach (var slot in slots)
         {
             if (slot is { Deletes: true, Change: not ChangeKind.Put, Expired: { } expired })

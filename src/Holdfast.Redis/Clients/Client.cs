@@ -1,12 +1,11 @@
 using System.Net;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Resp;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Running;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Redis.Clients;
 
@@ -47,7 +46,7 @@ internal sealed class Client(
         }
     }
 
-    public IdChanges IdChanges { get; } = new();
+    public ConnectionNotes Notes { get; } = new();
 
     /// <summary>The user of its process, if it is on the Unix socket and the system tells.</summary>
     public uint? UnixUser { get; } = ClientSockets.UserOf(connection.Wire.Socket);
@@ -145,6 +144,7 @@ internal sealed class Client(
         Inbox.Dispose();
         login.LogOut();
         (WrittenTo, _hasWrittenSinceWait) = (null, false);
+        (Notes.CheckedKey, Notes.MissedKey) = (null, null);
         (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
     }
 

@@ -174,7 +174,7 @@ internal static class ConnectionCommands
                 client.Connection.Close();
             }
 
-            call.Server.Sessions.Users.Applications.NoteRefused(client.Address, call.Arguments[index].Span);
+            call.Server.Sessions.Users.NoteRefused(client.Address, call.Arguments[index].Span);
             throw new CommandException(WrongPassword, Outcome.NotLoggedIn, Refusal.NotLoggedIn);
         }
     }

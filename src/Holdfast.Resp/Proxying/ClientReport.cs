@@ -1,5 +1,5 @@
 using Holdfast.Access;
-using Holdfast.Users;
+using Holdfast.Observing;
 
 namespace Holdfast.Resp.Proxying;
 

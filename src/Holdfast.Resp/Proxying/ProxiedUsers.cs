@@ -1,4 +1,4 @@
-using Holdfast.Users;
+using Holdfast.Observing;
 using static System.FormattableString;
 
 namespace Holdfast.Resp.Proxying;
@@ -11,7 +11,7 @@ internal static class ProxiedUsers
         new(users.InUse, users.Logins, users.Logouts, users.Misses)
         {
             IsEstimate = users.IsEstimate,
-            Loss = users.Loss is { } loss ? Anonymize(loss, "have") : null,
+            Loss = users.Loss is { } loss ? Anonymize(loss, loss.Cause == UserLoss.Inferred ? "may have" : "have") : null,
             Suspicion = users.Suspicion is { } suspicion ? Anonymize(suspicion, "may have") : null,
             Flushes = [.. users.Flushes.Select(Anonymize)],
         };
@@ -33,7 +33,9 @@ internal static class ProxiedUsers
         return new(all.Max(one => one.InUse), all.Sum(one => one.Logins), all.Sum(one => one.Logouts), misses)
         {
             IsEstimate = all.Any(one => one.IsEstimate) || all.Count(one => one.InUse > 0) > 1,
-            Loss = all.Select(one => one.Loss).OfType<UserLoss>().MaxBy(loss => (loss.IsActive, loss.Since)),
+            Loss = all.Select(one => one.Loss)
+                .OfType<UserLoss>()
+                .MaxBy(loss => (loss.IsActive, loss.Cause != UserLoss.Inferred, loss.Since)),
             Suspicion = all.Select(one => one.Suspicion).OfType<UserLoss>().MaxBy(loss => loss.Since),
             SessionKeys =
             [

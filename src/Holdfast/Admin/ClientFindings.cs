@@ -1,4 +1,5 @@
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Users;
 
 namespace Holdfast.Admin;
@@ -13,7 +14,7 @@ internal static class ClientFindings
         if (users?.Loss is { } loss)
         {
             yield return loss.IsActive
-                ? new(Impact.UsersLost, loss.Summary)
+                ? new(loss.Cause == UserLoss.Inferred ? Impact.Warning : Impact.UsersLost, loss.Summary)
                 : new(Impact.Warning, $"Within the last hour: {loss.Summary}");
         }
 

@@ -1,11 +1,11 @@
 using System.Text;
+using Holdfast.Frameworks;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
-using Holdfast.Users;
 using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
@@ -20,6 +20,7 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
     private static readonly TimeSpan s_stepLength = TimeSpan.FromSeconds(1);
 
     private readonly SessionEnder _ender = new(service);
+    private long _examined;
     private long _matched;
     private bool _stopsSaves = true;
 
@@ -70,7 +71,6 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
             if (_ender.Ended > 0)
             {
                 service.Keyspace?.Forget();
-                service.Users.NoteEndedByOperator(_ender.Ended);
                 ChosenSessionsEnded(service.Logger, _ender.Ended);
             }
         }
@@ -81,11 +81,12 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
     {
         var keys =
             from database in await ListDatabasesAsync()
-            from name in request.Key!.Contains(';') ? [request.Key] : Cookies.KeysOf(request.Key, request.KeyPrefix)
+            let prefixes = service.SessionKeys.PrefixesIn(database).Append(request.KeyPrefix).OfType<string>()
+            from name in request.Key!.Contains(';') ? [request.Key] : Cookies.KeysOf(request.Key, prefixes)
             let key = Databases.KeyOf(database, Encoding.UTF8.GetBytes(name))
             where service.Store.Supports(key, Need.Key)
             select key;
-        var found = await _ender.FindAsync(keys, text: null);
+        var found = await _ender.FindAsync(keys, test: null);
         if (found.Count > 1)
         {
             await RefuseAsync($"This fits {found.Count} keys, so none was ended. Give its whole key, and --database.");
@@ -129,14 +130,24 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
         }
 
         var prefix = Encoding.UTF8.GetBytes(request.Prefix ?? "");
+        var attributes = request.Attribute is null ? null : await AttributeSearch.CreateAsync(service, request, databases);
+        var test =
+            attributes is not null ? attributes.JudgeAsync
+            : request.Containing is { } text ? SessionSearch.Containing(text)
+            : null;
         var (began, searched, unlisted) = (service.Time.GetTimestamp(), 0L, 0L);
         var next = request.From is { } from && databases.Contains(from.Database) ? from : After(request.From?.Database ?? -1);
         while (next is not null && service.Time.GetElapsedTime(began) < s_stepLength)
         {
             var page = await service.Listing!.ListAsync(next.Database, next.Cursor, PageKeys, context.RequestAborted);
             Demand(page.Result);
-            var keys = page.Keys.Select(listed => listed.Key).Where(key => Databases.NameOf(key).Span.StartsWith(prefix));
-            await TakeAsync(request.Containing is null ? [.. keys] : await _ender.FindAsync(keys, request.Containing));
+            var keys = page
+                .Keys.Select(listed => listed.Key)
+                .Where(key => Databases.NameOf(key).Span.StartsWith(prefix))
+                .ToList();
+            keys.RemoveAll(key => attributes?.IsSession(key) is false);
+            _examined += keys.Count;
+            await TakeAsync(test is null ? keys : await _ender.FindAsync(keys, test));
             (searched, unlisted) = (searched + page.Keys.Count, unlisted + page.Unlisted);
             next = page.Cursor == 0 ? After(next.Database) : next with { Cursor = page.Cursor };
         }
@@ -171,7 +182,11 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
     private Task AnswerAsync(long searched, long unlisted, SearchPosition? next) =>
         AdminHttp.AnswerAsync(
             context,
-            new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _stopsSaves),
+            new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _stopsSaves)
+            {
+                Examined = _examined,
+                Unjudged = _ender.Unjudged,
+            },
             AdminJson.Default.EndStep
         );
 

@@ -1,9 +1,10 @@
 using System.Text.Json.Serialization;
+using Holdfast.Frameworks.Serializers;
 using Holdfast.Sessions;
 
 namespace Holdfast.Admin;
 
-/// <summary>One step of <c>holdfast sessions end</c>: either a key, or a search by prefix or text.</summary>
+/// <summary>One step of <c>holdfast sessions end</c>: either a key, or a search by prefix, text or attribute.</summary>
 /// <param name="Key">A key or a cookie.</param>
 /// <param name="KeyPrefix">The application's own prefix, for a cookie.</param>
 /// <param name="Database">Null for all.</param>
@@ -23,15 +24,25 @@ internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Site { get; init; }
 
+    /// <summary><c>NAME=VALUE</c>. An older instance does not know this field.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Attribute { get; init; }
+
     [JsonIgnore]
-    public bool IsSearch => Prefix is not null || Containing is not null;
+    public bool IsSearch => Prefix is not null || ReadsValues;
+
+    [JsonIgnore]
+    public bool ReadsValues => Containing is not null || Attribute is not null;
 
     public string? FindMistake(int databaseCount = Databases.MaxCount) =>
         !IsSearch ? new WhyRequest(Key, KeyPrefix, Database) { User = User, Site = Site }.FindMistake(databaseCount)
         : (User ?? Site) is not null ? "Give either a user or a search."
         : (Key ?? KeyPrefix) is not null ? "Give either a key or a search. For the prefix of one cookie's key, use --key-prefix."
         : Prefix is "" || Containing is [] ? "An empty text would match every session. For that, use 'holdfast sessions end-all'."
-        : Prefix?.Length > MaxTextLength || Containing?.Length > MaxTextLength ? $"A text can have at most {MaxTextLength} bytes."
+        : Attribute is not null && Containing is not null ? "Give either --attribute or --containing."
+        : Attribute is not null && AttributeQuery.Parse(Attribute) is null ? "Give a name and a value, as in --attribute user=17."
+        : Prefix?.Length > MaxTextLength || (Containing?.Length ?? Attribute?.Length) > MaxTextLength
+            ? $"A text can have at most {MaxTextLength} bytes."
         : Database < 0 || Database >= databaseCount ? $"The database must be a number from 0 to {databaseCount - 1}."
         : From?.Cursor < 0 ? "The cursor must be that of the previous step."
         : null;
@@ -44,11 +55,11 @@ internal sealed record SearchPosition(int Database, long Cursor);
 /// <param name="Unlisted">Keys whose names are not stored.</param>
 /// <param name="Next">Null after the last step.</param>
 /// <param name="StopsSaves">Whether a page that is under way can no longer save an ended session.</param>
-internal sealed record EndStep(
-    long Searched,
-    long Matched,
-    long Unlisted,
-    long Unreadable,
-    SearchPosition? Next,
-    bool StopsSaves
-);
+internal sealed record EndStep(long Searched, long Matched, long Unlisted, long Unreadable, SearchPosition? Next, bool StopsSaves)
+{
+    /// <summary>The keys that a search has taken for sessions.</summary>
+    public long Examined { get; init; }
+
+    /// <summary>The sessions of which a search for an attribute could not tell whether they match.</summary>
+    public long Unjudged { get; init; }
+}

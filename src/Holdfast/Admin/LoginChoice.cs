@@ -1,7 +1,7 @@
+using Holdfast.Frameworks;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
-using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
@@ -47,7 +47,7 @@ internal sealed record LoginChoice(List<IndexedLogins> Indexes, string? Field = 
         {
             [var only] => new([.. only.DistinctBy(index => index.Key)]),
             [] when all is [] => Refuse(
-                "No site uses Holdfast.AspNetCore here, or its package is still 0.6. For other sessions, give a cookie."
+                "No site uses Holdfast.AspNetCore here, or its package is still 0.6. For other sessions, give a cookie, or end them with --attribute user=ID."
             ),
             [] => Refuse($"No site has this name. There are: {Describe(all)}."),
             var several when used is [] => Refuse(

@@ -1,7 +1,8 @@
 using System.Text;
+using Holdfast.Frameworks;
+using Holdfast.Observing;
 using Holdfast.Sessions;
 using Holdfast.Users;
-using Holdfast.Users.History;
 using Holdfast.Users.Stories;
 using static Holdfast.Users.Wording;
 

@@ -3,6 +3,7 @@ using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
@@ -12,13 +13,18 @@ internal static partial class SessionsEndpoints
     public const string CountPath = "/admin/sessions";
     public const string EndAllPath = "/admin/sessions/end-all";
 
-    public static IEnumerable<AdminEndpoint> Create(SessionService service, SessionCounter counter, Mover mover) =>
+    public static IEnumerable<AdminEndpoint> Create(
+        SessionService service,
+        UserWatch users,
+        SessionCounter counter,
+        Mover mover
+    ) =>
         [
             new("GET", CountPath, async context =>
                 await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
-            WhyEndpoint.Create(service),
+            WhyEndpoint.Create(service, users),
             EndEndpoint.Create(service, mover),
         ];
 
@@ -125,7 +131,7 @@ internal static partial class SessionsEndpoints
         var result = await truncation.TruncateAsync();
         if (result.Status == StoreStatus.Ok)
         {
-            service.Users.Flushes.NoteTruncation();
+            service.Users.NoteTruncated();
         }
 
         return result.Status == StoreStatus.Ok ? null : StorageFailed($"{result.Reason}, and run the command again.");

@@ -5,8 +5,8 @@ using Holdfast.Health;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Naming;
+using Holdfast.Observing;
 using Holdfast.Telemetry;
-using Holdfast.Users;
 
 namespace Holdfast.Admin;
 

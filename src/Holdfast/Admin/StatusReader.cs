@@ -7,6 +7,7 @@ using Holdfast.Naming;
 using Holdfast.Peers;
 using Holdfast.Resp.Proxying;
 using Holdfast.Transactions;
+using Holdfast.Users;
 
 namespace Holdfast.Admin;
 
@@ -16,6 +17,7 @@ namespace Holdfast.Admin;
 internal sealed class StatusReader(
     IEngine engine,
     SessionService service,
+    UserWatch watch,
     ServiceHealth health,
     SessionCounter sessions,
     Mover mover,
@@ -50,7 +52,7 @@ internal sealed class StatusReader(
         }
 
         var keyRings = storage.Health == StatusHealth.Unavailable ? [] : await _keyRings.ReadRecentAsync();
-        var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], service.Users.Read());
+        var (move, instances, users) = (mover.Describe(), peers?.Read() ?? [], watch.Read());
         var (state, summary, warnings) = StatusRule.Decide(
             [
                 .. StorageFindings.Of(storage, canaries(), instance.LeftPool),
@@ -58,6 +60,11 @@ internal sealed class StatusReader(
                 .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
                 .. ListingFindings.Of(names?.Report, NamesPreviousKey),
                 .. ClientFindings.OfUsers(users),
+                .. FrameworkFindings.Of(
+                    service.SessionKeys.Frameworks,
+                    users,
+                    service.Tombstones.Final.FindNotFinal(service.Store.NowMs)
+                ),
                 .. FindRefusedClients(),
                 .. PeerFindings.Of(instances),
                 .. FindConfigurationProblems(),
@@ -86,7 +93,7 @@ internal sealed class StatusReader(
     /// <summary>Does no input or output.</summary>
     public (ClientReport Full, ClientReport Public) ReadForProxies()
     {
-        var users = service.Users.Read();
+        var users = watch.Read();
         var findings = FindClientFailures().ToList();
         var passwords = ReadPasswords();
         return (
@@ -109,6 +116,6 @@ internal sealed class StatusReader(
         ClientFindings
             .Of(findLockout(), service.Refusals.ReadRecurring())
             .Concat(ClientFindings.OfQueues(service.Refusals.Queues.Read()))
-            .Concat(ClientFindings.OfLockedOut(service.Users.Applications.ListLockedOut()))
+            .Concat(ClientFindings.OfLockedOut(watch.Applications.ListLockedOut()))
             .Concat(ClientFindings.OfReusedIds(service.Tombstones.Reuse.ReadShare(service.Store.NowMs)));
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Serialization;
+using Holdfast.Frameworks;
 using Holdfast.Http;
 using Holdfast.Operations;
 using Holdfast.Sessions;
@@ -14,9 +15,10 @@ internal static class WhyEndpoint
 {
     public const string Path = "/admin/sessions/why";
 
-    public static AdminEndpoint Create(SessionService service) => new("POST", Path, context => HandleAsync(context, service));
+    public static AdminEndpoint Create(SessionService service, UserWatch users) =>
+        new("POST", Path, context => HandleAsync(context, service, users));
 
-    private static async Task HandleAsync(HttpContext context, SessionService service)
+    private static async Task HandleAsync(HttpContext context, SessionService service, UserWatch users)
     {
         if (await AdminHttp.ReadAsync(context, AdminJson.Default.WhyRequest, """{"key": "KEY OR COOKIE"}""") is not { } request)
         {
@@ -37,7 +39,7 @@ internal static class WhyEndpoint
                     ? AdminHttp.RefuseAsync(context, AdminError.BadRequest(obstacle))
                     : AdminHttp.AnswerAsync(
                         context,
-                        await TellAsync(service, request, choice, context.RequestAborted),
+                        await TellAsync(service, users, request, choice, context.RequestAborted),
                         AdminJson.Default.SessionStory
                     )
             );
@@ -72,19 +74,20 @@ internal static class WhyEndpoint
 
     private static async Task<SessionStory> TellAsync(
         SessionService service,
+        UserWatch users,
         WhyRequest request,
         LoginChoice? choice,
         CancellationToken cancellation
     )
     {
-        StoryReader reader = new(service.Store, service.Users);
+        StoryReader reader = new(service.Store, users);
         if (choice is null)
         {
             return await reader.ReadAsync(request.Key!, request.Prefix, request.Database, cancellation);
         }
 
         var index = Encoding.ASCII.GetString(Databases.NameOf(choice.Indexes[0].Key).Span);
-        return await new LoginStory(service.Users, service.Store.NowMs).TellAsync(choice, cancellation)
+        return await new LoginStory(users, service.Store.NowMs).TellAsync(choice, cancellation)
             ?? LoginStory.WithoutRecord(await reader.ReadAsync(index, prefix: null, request.Database, cancellation));
     }
 }

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Admin;
-using Holdfast.Users;
+using Holdfast.Frameworks;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -14,7 +14,7 @@ internal static partial class EndCommand
 
     /// <inheritdoc cref="WhyCommand.Usage"/>
     public const string Usage =
-        "sessions end takes one key or cookie, or a text after --user, --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
+        "sessions end takes one key or cookie, or a text after --attribute, --user, --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
 
     public static Command Create(Terminal terminal)
     {
@@ -33,6 +33,12 @@ internal static partial class EndCommand
             "--containing",
             @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
         );
+        Option<string?> attribute = new("--attribute")
+        {
+            Description =
+                "Searches for all sessions with this attribute. user=17 also finds the framework's own login. Needs listing.",
+            HelpName = "NAME=VALUE",
+        };
         UserOptions user = new();
         var database = SessionsCommand.DatabaseOption();
         Option<bool> yes = new("--yes")
@@ -44,6 +50,7 @@ internal static partial class EndCommand
         {
             key,
             keyPrefix,
+            attribute,
             prefix.Current,
             prefix.Older,
             containing,
@@ -64,6 +71,7 @@ internal static partial class EndCommand
                 parsed.GetValue(yes)
             )
             {
+                Attribute = parsed.GetValue(attribute),
                 User = parsed.GetValue(user.User),
                 Site = parsed.GetValue(user.Site),
             };
@@ -126,7 +134,11 @@ internal static partial class EndCommand
                 total.Unreadable + step.Unreadable,
                 step.Next,
                 total.StopsSaves && step.StopsSaves
-            );
+            )
+            {
+                Examined = total.Examined + step.Examined,
+                Unjudged = total.Unjudged + step.Unjudged,
+            };
             if (total.Next is null)
             {
                 return total;
@@ -157,7 +169,16 @@ internal static partial class EndCommand
             total.Unreadable == 0
                 ? null
                 : $"could not read {ListingFindings.Keys(total.Unreadable)}: damaged, or too large for limits.max_buffered_bytes.",
+            total.Unjudged == 0
+                ? null
+                : $"could not judge {Sessions(total.Unjudged)}, which may be this user's. Holdfast cannot read a session that is encrypted, "
+                    + "or that has another serializer. If the attribute is an object, name its member, as in --attribute user.email=VALUE. "
+                    + "For the logins of Holdfast.AspNetCore, use --user.",
             total.Matched > 0 ? null
+            : request.Attribute is not null && total.Examined == 0
+                ? "no key has the form of a session. Name the framework and its prefix in sessions.frameworks, or add --starting-with."
+            : request.Attribute is not null
+                ? "no session has this attribute with this value. Check both. A name within an object is written as in user.id."
             : request.User is not null
                 ? "this user has no login. Check the id: it is the claim NameIdentifier, or else sub, or else the name."
             : request.IsSearch
@@ -171,8 +192,11 @@ internal static partial class EndCommand
     }
 
     private static string Describe(EndRequest request, EndStep total) =>
-        $"{(request.Ends ? "ended" : "found")} {total.Matched:N0} {(total.Matched == 1 ? "session" : "sessions")}"
-        + (request.IsSearch ? $" among {ListingFindings.Keys(total.Searched)}" : "");
+        $"{(request.Ends ? "ended" : "found")} {Sessions(total.Matched)}"
+        + (request.IsSearch ? $" among {ListingFindings.Keys(total.Searched)}" : "")
+        + (request.Attribute is null ? "" : $", {total.Examined:N0} of them with the form of a session");
+
+    private static string Sessions(long count) => $"{count:N0} {(count == 1 ? "session" : "sessions")}";
 
     /// <summary>Every second part of the split is a captured pair of digits.</summary>
     private static byte[] Unescape(string text) =>

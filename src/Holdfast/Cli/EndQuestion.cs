@@ -9,7 +9,7 @@ internal sealed class EndQuestion(Terminal terminal, EndRequest request, bool ha
 {
     private const string NothingEnded = "no session was ended.";
 
-    /// <summary>A search for a text looks for the sessions of one user, who seldom has more devices than this.</summary>
+    /// <summary>A search for a text or an attribute looks for the sessions of one user, who seldom has more devices than this.</summary>
     private const int MaxSessionsOfOneUser = 10;
 
     /// <summary>A script can have a terminal that nobody watches, as with <c>ssh -t</c>. It must not hang for ever.</summary>
@@ -19,18 +19,18 @@ internal sealed class EndQuestion(Terminal terminal, EndRequest request, bool ha
     public bool MayBeAsked => request is { IsSearch: true, Ends: true } && (terminal.CanAsk || MayHavePipedCookie);
 
     /// <summary>Somebody who pipes a cookie into the command means one session, but a search ignores that cookie.</summary>
-    private bool MayHavePipedCookie => hasOlderPrefix && request.Containing is null && terminal.CanAskBesideInput;
+    private bool MayHavePipedCookie => hasOlderPrefix && !request.ReadsValues && terminal.CanAskBesideInput;
 
     /// <summary>Returns null if the sessions may end.</summary>
     /// <param name="found">The result of the same search, which has only counted.</param>
     public async Task<string?> FindObjectionAsync(EndStep found, CancellationToken cancellation)
     {
-        if (found.Matched <= (request.Containing is null ? 1 : MaxSessionsOfOneUser))
+        if (found.Matched <= (request.ReadsValues ? MaxSessionsOfOneUser : 1))
         {
             return null;
         }
 
-        var advice = request.Containing is null ? "To end only the session of one cookie, use --key-prefix instead.\n" : "";
+        var advice = request.ReadsValues ? "" : "To end only the session of one cookie, use --key-prefix instead.\n";
         var question =
             $"This ends {found.Matched:N0} sessions among {ListingFindings.Keys(found.Searched)}.\n{advice}"
             + "Their users are logged out, and this cannot be undone.";

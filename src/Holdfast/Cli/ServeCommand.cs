@@ -133,6 +133,11 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  Sentinel       {sentinel} ({options.Redis.SentinelName})");
         }
 
+        foreach (var named in options.SessionKeys.Frameworks)
+        {
+            console.MarkupLineInterpolated($"  framework      {named.DescribeLogouts()}");
+        }
+
         if (ListingOption.Describe(parsed, options, engine) is { } listing)
         {
             console.MarkupLineInterpolated($"  listing        {listing}");

@@ -58,6 +58,20 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
     public static SettingOption Http { get; } =
         new("http.enabled", new("--http") { Description = "off serves only Redis clients.", HelpName = "on|off" });
 
+    public static SettingOption Framework { get; } =
+        new(
+            "sessions.frameworks",
+            new("--framework")
+            {
+                Description =
+                    "Names your framework, such as django, so that its logouts are final. Repeat it for several. "
+                    + "For keys of your own, write express,prefix=shop:,database=1.",
+                HelpName = "NAME",
+                Arity = ArgumentArity.OneOrMore,
+                CustomParser = given => string.Join(',', given.Tokens.Select(token => token.Value)),
+            }
+        );
+
     public static SettingOption To { get; } =
         new(
             "proxy.to",
@@ -69,7 +83,7 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
         );
 
     /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>
-    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, Http, From];
+    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, Framework, Http, From];
 
     /// <summary>The settings that a command line gives, as the loader of the configuration takes them.</summary>
     public static IReadOnlyList<(string Option, string Path, string Text)> Read(ParseResult parsed) =>

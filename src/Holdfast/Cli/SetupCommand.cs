@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Holdfast.Configuration;
+using Holdfast.Frameworks;
 using Holdfast.Setup;
 using Spectre.Console;
 
@@ -35,6 +37,7 @@ internal static class SetupCommand
         {
             stores,
             web,
+            SettingOption.Framework.Option,
             debian,
             folder,
         };
@@ -42,22 +45,25 @@ internal static class SetupCommand
             Run(
                 terminal,
                 new(parsed.GetValue(stores) ?? [], parsed.GetValue(web)?.Split(',') ?? []) { Debian = parsed.GetValue(debian) },
+                parsed.GetValue(SettingOption.Framework.Option),
                 parsed.GetRequiredValue(folder)
             )
         );
         return command;
     }
 
-    private static int Run(Terminal terminal, SiteHosts hosts, string folder)
+    private static int Run(Terminal terminal, SiteHosts hosts, string? frameworks, string folder)
     {
-        if (hosts.FindMistake() is { } mistake)
+        IReadOnlyList<NamedFramework>? named = null;
+        if ((hosts.FindMistake() ?? FindMistake(frameworks, ref named)) is { } mistake)
         {
             return terminal.Fail(mistake, ExitCode.BadConfiguration);
         }
 
         try
         {
-            var secrets = SiteFiles.Write(hosts, new(folder), TimeProvider.System.GetUtcNow())
+            SetupFolder files = new(folder);
+            var secrets = SiteFiles.Write(hosts, files, TimeProvider.System.GetUtcNow(), named)
                 ? "new secrets"
                 : "the same secrets";
             terminal.Output.WriteLine(
@@ -70,6 +76,18 @@ internal static class SetupCommand
                 """,
                 Style.Plain
             );
+            var logouts = SiteSettings
+                .FrameworksIn(files.ReadWhole(SiteSettings.FileName)!)
+                .Select(one => $"{one.DescribeLogouts()}.");
+            foreach (
+                var line in logouts.DefaultIfEmpty(
+                    "No framework is named, so a slow page can undo a logout. Add --framework NAME."
+                )
+            )
+            {
+                terminal.Output.WriteLine(line, Style.Plain);
+            }
+
             return ExitCode.Success;
         }
         catch (Exception failure)
@@ -77,5 +95,13 @@ internal static class SetupCommand
         {
             return terminal.Fail($"the set-up cannot be written to {folder}: {failure.Message}", ExitCode.Failure);
         }
+    }
+
+    private static string? FindMistake(string? frameworks, ref IReadOnlyList<NamedFramework>? named)
+    {
+        var format = SettingFormat.FrameworkList();
+        return frameworks is not null && format.Read(new("", 0, EntryKind.Variable, frameworks, null), out named) is { } end
+            ? $"--framework: expected {format.Description}{end}."
+            : null;
     }
 }

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Engines;
+using Holdfast.Observing;
 using Holdfast.Peers;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxying;
-using Holdfast.Users;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -257,6 +257,10 @@ internal static class StatusCommand
             console.WriteLine(
                 Invariant($"session keys   {keys.Pattern} in database {keys.Database}: {keys.InUse:N0} ({keys.Basis})")
             );
+            if (keys.Suggestion is { } suggestion)
+            {
+                console.WriteLine($"               {suggestion}");
+            }
         }
 
         console.WriteLine(Invariant($"since start    logins: {users.Logins:N0}, logouts: {users.Logouts:N0}"));

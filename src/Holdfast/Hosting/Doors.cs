@@ -12,6 +12,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
+using Holdfast.Users;
 
 namespace Holdfast.Hosting;
 
@@ -21,6 +22,7 @@ namespace Holdfast.Hosting;
 internal sealed class Doors
 {
     /// <param name="access">Null to let everybody do everything.</param>
+    /// <param name="hasOlderPeer">Null for an instance without peers.</param>
     public Doors(
         HoldfastOptions options,
         IEntryStore store,
@@ -31,13 +33,19 @@ internal sealed class Doors
         TimeProvider time,
         ILogger logger,
         IOldBus? oldBus = null,
-        IBackgroundBackups? backups = null
+        IBackgroundBackups? backups = null,
+        Func<bool>? hasOlderPeer = null
     )
     {
         Metrics = new RequestMetrics(meters);
-        SessionService service = new(options.Sessions, store, meters, time, logger)
+        Users = new(store, options.Sessions, meters, time, logger)
         {
             HasLeftPool = () => health.LeftPool is not null,
+            HasOlderPeer = hasOlderPeer,
+        };
+        SessionService service = new(options.Sessions, store, meters, time, logger, Users)
+        {
+            HasLeftPool = Users.HasLeftPool,
             NoteServedRead = health.Probe.NoteServedRead,
             OldBus = oldBus,
         };
@@ -55,6 +63,8 @@ internal sealed class Doors
     public RequestMetrics Metrics { get; }
 
     public SessionService Sessions { get; }
+
+    public UserWatch Users { get; }
 
     public Broker Broker { get; }
 

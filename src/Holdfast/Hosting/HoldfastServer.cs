@@ -128,14 +128,13 @@ internal sealed class HoldfastServer : IAsyncDisposable
             [.. from peer in _peers?.Read() ?? [] select (peer.Row.Id, $"{peer.Row.Machine} ({peer.Row.Address})")];
         _names = NameUpkeep.For(_store.Capabilities, () => _peers is null ? [] : _peers.ReadRows(), _time, _logger);
         var report = _report = new SelfReport(_store, _health, _peers is null ? null : _peers.ReadIds, _time, _logger, _host.Stopping);
-        Doors doors = new(_options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background);
+        Doors doors = new(
+            _options, mover.Store, _access, _health, report, meters, _time, _logger, mover.OldBus, _engine.Capabilities.Backup?.Background,
+            hasOlderPeer: _peers is { } peers ? () => peers.Read().Any(peer => !peer.Row.KeepsHistory) : null);
         pages = doors.Sessions.Pages;
-        doors.Sessions.Users.HadPeerSince = sinceMs => _peers?.HadPeerSince(sinceMs) is true;
-        doors.Sessions.Users.HasLeftPool = doors.Sessions.HasLeftPool;
-        doors.Sessions.Users.HasOlderPeer = () => _peers?.Read().Any(peer => !peer.Row.KeepsHistory) is true;
         doors.Sessions.Pages.AllPeersReadPages = () => _peers is null || _peers.ReadRows()?.All(row => row.ReadsPages) is true;
         var hosts = _engine.Capabilities.Hosts;
-        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Sessions.Users.Read, _time);
+        StatusHistory history = new(doors.Metrics.ReadTotals, () => hosts?.ReadStates() ?? [], doors.Users.Read, _time);
         var sweeper = PageSweeper.For(_store, _time, _logger);
         SessionCounter sessions = new(doors.Sessions, sweeper);
         SessionMetrics.Register(meters, sessions);
@@ -228,7 +227,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _host.Run("connections", doors.RedisConnections.WatchAsync);
         _host.Repeat("tombstones", TimeSpan.FromSeconds(1), doors.Sessions.Tombstones.Unsaved.SaveAsync);
         _host.Run(doors.Broker.Loops());
-        _host.Run(doors.Sessions.Users.Loops());
+        _host.Run(doors.Users.Loops());
         _host.Run(_peers?.Loops() ?? []);
         _host.Run(_names?.Loops() ?? []);
         _host.Run(sweeper?.Loops(_host.Meters) ?? []);
@@ -310,7 +309,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private IEnumerable<AdminEndpoint> Actions(StatusHistory history, Doors doors, SessionCounter sessions, Mover mover)
     {
         StatusReader reader = new(
-            _engine, doors.Sessions, _health, sessions, mover, _peers, _names, () => _canary?.Report() ?? CanaryReport.None,
+            _engine, doors.Sessions, doors.Users, _health, sessions, mover, _peers, _names, () => _canary?.Report() ?? CanaryReport.None,
             () => _kestrel.FindLockout(needsLogin: _access is not null))
         {
             NamesPreviousKey = _options.PreviousListingKeyFile is not null,
@@ -341,7 +340,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
             _logger);
         AdminGuard guard = new(_options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
         InstanceGuard instanceGuard = new(Address, _kestrel.HttpAddress?.Port ?? _options.Service.ListenPort, _engine.Capabilities.DataFolder?.Folder);
-        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, sessions, mover)).Concat(MoveEndpoints.Create(mover))
+        var endpoints = _adminEndpoints.Concat(status).Concat(SessionsEndpoints.Create(doors.Sessions, doors.Users, sessions, mover)).Concat(MoveEndpoints.Create(mover))
             .Append(ExpireUnlistedEndpoint.Create(doors.Sessions, () => (mover.SwitchedOut.IsCompleted ? _store! : mover.Store).Capabilities, _names));
         return endpoints.Concat(PageEndpoints.Create(StatusEndpoints.StatusPath, history, _host.Events)).Select(instanceGuard.Protect).Select(guard.Protect);
     }

@@ -20,6 +20,7 @@ internal static class OwnRow
     [
         "sessions.final_logout",
         "sessions.final_logout_prefixes",
+        "sessions.frameworks",
         "sessions.history",
         "default_ttl",
         "redis.default_ttl",
@@ -58,6 +59,10 @@ internal static class OwnRow
     {
         var texts = s_mustAgree.ToDictionary(path => path, path => Settings.ByPath[path].Show(options) ?? "");
         texts["sessions.final_logout_prefixes"] = string.Join('\0', options.FinalLogout.Prefixes.Order(StringComparer.Ordinal));
+        texts["sessions.frameworks"] = string.Join(
+            '\0',
+            options.SessionKeys.Frameworks.Select(named => $"{named}").Order(StringComparer.Ordinal)
+        );
         texts["the use of redis.password or access.file"] = $"{(options.Redis.Password ?? options.AccessFile) is not null}";
         var digests = texts.ToDictionary(text => text.Key, text => InstanceRow.Digest(Encoding.UTF8.GetBytes(text.Value)));
         AddSecret(ListingSecret.Setting, ListingSecret.Read(options.ListingKeyFile, dataFolder: null));

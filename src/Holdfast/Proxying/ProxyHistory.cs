@@ -1,7 +1,7 @@
 using Holdfast.Health;
+using Holdfast.Observing;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
-using Holdfast.Users;
 
 namespace Holdfast.Proxying;
 

@@ -4,11 +4,11 @@ using Holdfast.Access;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
 using Holdfast.Resp.Proxying;
 using Holdfast.Telemetry.Writers;
-using Holdfast.Users;
 
 namespace Holdfast.Proxying;
 

@@ -1,6 +1,6 @@
 using Holdfast.Health;
+using Holdfast.Observing;
 using Holdfast.Resp.Proxying;
-using Holdfast.Users;
 
 namespace Holdfast.Proxying;
 

@@ -1,3 +1,5 @@
+using Holdfast.Frameworks;
+
 namespace Holdfast.Setup;
 
 /// <summary>Writes the folder of each machine from the templates, and from the names, settings and secrets of a site.</summary>
@@ -11,7 +13,13 @@ internal static class SiteFiles
     private static readonly string[] s_filesOfInstance = ["redis-password", "postgres-password", "move-password", "listing-key"];
 
     /// <summary>Returns whether this was the first run in the folder.</summary>
-    public static bool Write(SiteHosts hosts, SetupFolder folder, DateTimeOffset now)
+    /// <param name="frameworks">Those of <c>--framework</c>; null without it.</param>
+    public static bool Write(
+        SiteHosts hosts,
+        SetupFolder folder,
+        DateTimeOffset now,
+        IReadOnlyList<NamedFramework>? frameworks = null
+    )
     {
         var isNew = !folder.Has("web/proxy.yaml");
         hosts = hosts.Remember(folder, isNew);
@@ -19,7 +27,13 @@ internal static class SiteFiles
         var authority = SiteCertificates.Split(secrets.Authority).Certificate;
         var values = ValuesOf(hosts, secrets);
         var own = KeepOwn(SiteSettings.FileName, "site/settings.yaml");
-        var settings = SiteSettings.Join(own, SiteTemplates.Fill("store/holdfast.yaml", values));
+        var withFrameworks = frameworks is null ? own : SiteSettings.AddFrameworks(own, frameworks);
+        var settings = SiteSettings.Join(withFrameworks, SiteTemplates.Fill("store/holdfast.yaml", values));
+        if (withFrameworks != own)
+        {
+            folder.Write(SiteSettings.FileName, withFrameworks);
+        }
+
         KeepOwn(Receivers, "site/alertmanager.yml");
 
         WrittenVersions.Note(folder, hosts.Stores); // version 0.6 has kept no record

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Configuration;
+using Holdfast.Frameworks;
 
 namespace Holdfast.Setup;
 
@@ -7,6 +8,8 @@ namespace Holdfast.Setup;
 internal static class SiteSettings
 {
     public const string FileName = "settings.yaml";
+
+    private const string Frameworks = "sessions.frameworks";
 
     /// <summary>The proxies, Prometheus and the scripts rely on the other shipped settings.</summary>
     private static readonly string[] s_adjustable =
@@ -41,6 +44,28 @@ internal static class SiteSettings
             .Load(FileName, () => Open(joined), new Dictionary<string, string>(), needsSecrets: false)
             .Errors;
         return errors.Count == 0 ? joined : throw new IOException(string.Join('\n', errors));
+    }
+
+    /// <summary>Returns the frameworks that the operator's file names, even if it has mistakes elsewhere.</summary>
+    public static IReadOnlyList<NamedFramework> FrameworksIn(string own)
+    {
+        var entry = YamlSettingsFile.Read(Open(own), report: (_, _) => { }).LastOrDefault(one => one.Path == Frameworks);
+        return entry is not null && SettingFormat.FrameworkList().Read(entry, out var named) is null ? named! : [];
+    }
+
+    /// <summary>Returns the operator's file with a line for the frameworks, so that each setting has one home.</summary>
+    /// <exception cref="IOException">The file names other frameworks.</exception>
+    public static string AddFrameworks(string own, IReadOnlyList<NamedFramework> frameworks)
+    {
+        var format = SettingFormat.FrameworkList().Format;
+        return format(FrameworksIn(own)) switch
+        {
+            null => $"{WithoutEndMarker(own.TrimEnd()).TrimEnd()}\n{Frameworks}: {format(frameworks)}\n",
+            var present when present == format(frameworks) => own,
+            var present => throw new IOException(
+                $"{FileName} has '{Frameworks}: {present}'. Change that line, and leave out --framework."
+            ),
+        };
     }
 
     private static string PathOf(string line) => line.Split(':')[0];

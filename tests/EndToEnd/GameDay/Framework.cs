@@ -104,6 +104,11 @@ internal sealed partial record Framework(
     /// <summary>The columns of the whole day.</summary>
     public static IReadOnlyList<Framework> OfWholeDay { get; } = [.. All, WithPackage];
 
+    /// <summary>The value of <c>sessions.frameworks</c> in the game day.</summary>
+    public static string AllNames => string.Join(',', All.Select(framework => framework.NameInHoldfast));
+
+    public string NameInHoldfast => Name.Split('-')[0];
+
     public string Setup { get; private init; } = "usual";
 
     /// <summary>Whether its Redis client waits for a reply for longer than PostgreSQL is away.</summary>

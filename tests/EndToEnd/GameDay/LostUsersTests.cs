@@ -70,7 +70,7 @@ public sealed class LostUsersTests
         }
 
         await Eventually.TrueAsync(
-            async () => (await store.Instance.ReadStatusAsync()).Users!.SessionKeys is [{ Basis: "certain" }],
+            async () => (await store.Instance.ReadStatusAsync()).Users!.SessionKeys is [{ Basis: "setting" }],
             "the keys of the sessions"
         );
         Assert.Equal(0, (await store.Instance.ReadStatusAsync()).Users!.Logouts);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Logout;
 
-/// <summary>The applications in examples/, with the prefixes that docs/connect/logouts.md names. Each user can log in again at once.</summary>
+/// <summary>The applications in examples/, with their prefixes in <c>sessions.final_logout_prefixes</c>. Each user can log in again at once.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class LogoutOfFrameworksTests : IDisposable
 {
@@ -26,10 +26,13 @@ public sealed class LogoutOfFrameworksTests : IDisposable
         AssertAsync(ExampleApplication.StartAspNetCoreAsync, string.Join(',', "0123456789abcdef".ToCharArray()), "ada 1");
 
     [Fact]
-    public async Task A_logout_of_MediaWiki_is_final()
+    public async Task A_logout_of_MediaWiki_is_final_with_only_its_name()
     {
         await Wiki.SkipUnlessInstalledAsync();
-        await using HoldfastProcess store = await StartAsync("wiki:MWSession:");
+        await using HoldfastProcess store = await StartAsync([
+            ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+            ("HOLDFAST__SESSIONS__FRAMEWORKS", "mediawiki"),
+        ]);
         using Wiki wiki = await Wiki.StartAsync(store.Sessions, ["Ada"]);
         using Editor editor = new(wiki.Address, "Ada");
         await editor.LogInAsync();
@@ -50,7 +53,7 @@ public sealed class LogoutOfFrameworksTests : IDisposable
     /// <param name="afterLateWrite">What the old cookie shows when the session has been written again after the logout.</param>
     private async Task AssertAsync(Func<Uri, Task<ExampleApplication>> start, string prefixes, string afterLateWrite)
     {
-        await using HoldfastProcess store = await StartAsync(prefixes);
+        await using HoldfastProcess store = await StartAsync(FinalLogout.For(prefixes));
         using ExampleApplication application = await start(store.Redis!);
         using Browser browser = new(application.Address);
         Assert.Equal("ada 0", await browser.PressAsync("login"));
@@ -69,12 +72,12 @@ public sealed class LogoutOfFrameworksTests : IDisposable
         Assert.Equal(afterLateWrite, await oldCookie.LoadAsync());
     }
 
-    private Task<HoldfastProcess> StartAsync(string prefixes)
+    private Task<HoldfastProcess> StartAsync((string, string)[] settings)
     {
         _folder.Write("listing.key", new string('k', 32));
         return HoldfastProcess.StartAsync(
             _folder.Combine("data"),
-            environment: [.. FinalLogout.For(prefixes), ("HOLDFAST__LISTING__KEY_FILE", _folder.Combine("listing.key"))]
+            environment: [.. settings, ("HOLDFAST__LISTING__KEY_FILE", _folder.Combine("listing.key"))]
         );
     }
 

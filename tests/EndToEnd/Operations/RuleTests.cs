@@ -13,7 +13,7 @@ public sealed class RuleTests
         "BudgetBurnsFast", "BudgetBurns", "BudgetBurnsSlowly", "CoordinatorCannotReachQuorum", "ClusterCannotServeQuorum", "NoReadyInstance",
         "TargetAbsent", "Watchdog", "ClockOffset", "CoordinatorOutForLong", "SessionLoss", "CanaryFailing", "DiskFilling", "LogErrors",
         "RequestsRefused", "ProxyDown", "ProxyHasNoInstance", "ProxyCommandsFailing", "ProxyInstanceRefused", "ProxyInstanceOut",
-        "UsersLoggedOut", "UnusualGrowth", "DatabaseDiskFilling", "DatabaseDisksUnwatched",
+        "UsersLoggedOut", "SessionsReplaced", "UnusualGrowth", "DatabaseDiskFilling", "DatabaseDisksUnwatched",
     ];
 
     public static TheoryData<string> Names => [.. AlertRules.Alerts.Select(alert => alert.Name).Distinct()];

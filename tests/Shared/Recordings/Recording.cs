@@ -104,7 +104,14 @@ internal sealed record Recording(string Name, string IdPattern, Func<Random, str
         new("aspnetcore", "[0-9a-f-]{36}$", random => $"{Guid.Parse(random.GetHexString(32))}"),
     ];
 
+    /// <summary>The tests cannot run Spring Session, so its file follows the source of its default repository.</summary>
+    public static IReadOnlyList<Recording> Simulated { get; } = [.. All, new("spring", "[0-9a-f-]{36}$", NewUuid)];
+
     public string Path => RepositoryRoot.Combine("tests", "Shared", "Recordings", $"{Name}.txt");
 
     public IReadOnlyList<RecordedStep> Steps => field ??= [.. File.ReadAllText(Path).Split("\n\n").Select(RecordedStep.Parse)];
+
+    /// <summary>Returns a GUID of version 4.</summary>
+    public static string NewUuid(Random random) =>
+        $"{Guid.Parse($"{random.GetHexString(12)}4{random.GetHexString(3)}a{random.GetHexString(15)}")}";
 }

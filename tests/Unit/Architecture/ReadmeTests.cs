@@ -17,6 +17,11 @@ public sealed partial class ReadmeTests
         List<string> files = [];
         foreach (var block in Block().Matches(page).Select(match => match.Groups[1].Value))
         {
+            if (block.StartsWith("holdfast serve ", StringComparison.Ordinal))
+            {
+                continue; // FrameworkPageTests checks these lines
+            }
+
             var parts = FirstLine().Match(block);
             Assert.True(parts.Success, $"The first line names no file of examples/:\n{block}");
             Assert.Contains(parts.Groups["lines"].Value.Trim('\n'), SourceTree.Read(parts.Groups["file"].Value), StringComparison.Ordinal);

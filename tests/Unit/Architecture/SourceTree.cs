@@ -9,7 +9,7 @@ internal static class SourceTree
     public static IReadOnlyList<string> Program { get; } =
     [
         "src/Holdfast", "src/Holdfast.Configuration", "src/Holdfast.Engines", "src/Holdfast.Http", "src/Holdfast.Redis", "src/Holdfast.Scripting",
-        "src/Holdfast.Move", "src/Holdfast.Proxy", "src/Holdfast.Resp", "src/Holdfast.Core",
+        "src/Holdfast.Move", "src/Holdfast.Users", "src/Holdfast.Proxy", "src/Holdfast.Resp", "src/Holdfast.Core",
     ];
 
     /// <summary>Files below a folder of the root (all of it for an empty name), as paths from the root with slashes.</summary>

@@ -1,6 +1,6 @@
 using System.Text;
+using Holdfast.Observing;
 using Holdfast.Resp.Proxying;
-using Holdfast.Users;
 using Xunit;
 
 namespace Holdfast.Tests.Proxy;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Numerics;
 using System.Text;
-using Holdfast.Users.Recognition;
+using Holdfast.Frameworks;
 
 namespace Holdfast.Telemetry.Prefixes;
 
@@ -31,12 +31,14 @@ internal sealed class PrefixRule(IEnumerable<string> named)
     /// <summary><c>MyShop</c> is a name. Random letters have more capitals.</summary>
     private const int MaxCapitals = 2;
 
-    /// <summary>Django and Symfony put no colon before the id.</summary>
+    /// <summary>The default prefixes that have no separator before the id, the longest first.</summary>
     private static readonly string[] s_ofFrameworks =
     [
-        ":1:django.contrib.sessions.cached_db",
-        ":1:django.contrib.sessions.cache",
-        "sf_s",
+        .. from framework in FrameworkTable.All
+        from prefix in framework.Keys.Select(form => form.Prefix).Concat(framework.OtherPrefixes)
+        where prefix is [.., >= 'a' and <= 'z']
+        orderby prefix.Length descending
+        select prefix,
     ];
 
     private static readonly SearchValues<byte> s_ofNames = SearchValues.Create(
@@ -103,7 +105,7 @@ internal sealed class PrefixRule(IEnumerable<string> named)
             return length == first.Length + 1 ? [] : WriteKind(name[first.Length..length], room);
         }
 
-        var hasId = KeyNames.IsOfFramework(name) || KeyNames.HasRandomId(name);
+        var hasId = KeyNames.HasRandomId(name) || FrameworkTable.FindByDefaultKey(name) is not null;
         witnesses = hasId ? 1UL << (int)(KeyNames.HashOfId(name, seed: 0) % 64) : 0;
         return name[..length];
     }

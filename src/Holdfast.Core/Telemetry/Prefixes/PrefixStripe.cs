@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Holdfast.Users.Recognition;
+using Holdfast.Frameworks;
 
 namespace Holdfast.Telemetry.Prefixes;
 

@@ -1,4 +1,4 @@
-using Holdfast.Users.Recognition;
+using Holdfast.Frameworks;
 
 namespace Holdfast.Telemetry.Prefixes;
 

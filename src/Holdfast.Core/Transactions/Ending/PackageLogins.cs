@@ -1,8 +1,8 @@
 using System.Text;
+using Holdfast.Frameworks;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions.Ending;
 

@@ -1,7 +1,7 @@
+using Holdfast.Frameworks;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
-using Holdfast.Users;
-using Holdfast.Users.History;
 
 namespace Holdfast.Transactions.Ending;
 
@@ -14,25 +14,33 @@ internal sealed class SessionEnder(SessionService service)
     /// <summary>The keys that were damaged, or too large for the buffers.</summary>
     public long Unreadable { get; private set; }
 
+    /// <inheritdoc cref="SessionSearch.Unjudged"/>
+    public long Unjudged { get; private set; }
+
     public long Ended { get; private set; }
 
     /// <inheritdoc cref="SessionSearch" path="/param"/>
-    public async Task<List<SessionKey>> FindAsync(IEnumerable<SessionKey> keys, byte[]? text, int keysPerRequest = KeysPerRequest)
+    public async Task<List<SessionKey>> FindAsync(
+        IEnumerable<SessionKey> keys,
+        ValueTest? test,
+        int keysPerRequest = KeysPerRequest
+    )
     {
         List<SessionKey> found = [];
         foreach (var some in keys.Chunk(keysPerRequest))
         {
             await Task.Yield(); // an answer comes on a thread that serves clients
-            SessionSearch search = new(service, some, text);
+            SessionSearch search = new(service, some, test);
             switch (await search.ServeAsync())
             {
                 case Outcome.Done:
                     found.AddRange(search.Found);
+                    Unjudged += search.Unjudged;
                     break;
                 case (Outcome.Unavailable or Outcome.Fault) and var failure:
                     throw OperationException.StorageFailed(failure);
                 case var _ when some.Length > 1:
-                    found.AddRange(await FindAsync(some, text, keysPerRequest: 1));
+                    found.AddRange(await FindAsync(some, test, keysPerRequest: 1));
                     break;
                 default:
                     Unreadable++;

@@ -90,7 +90,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         }
 
         // The last change of the key decides. So a delete and a write in one transaction are a write.
-        if ((slot.Change == ChangeKind.Put || slot.IsLogout) && service.Tombstones.IsFinal(slot.Key))
+        if (service.Tombstones.Final.AppliesTo(slot))
         {
             var (key, arrival) = (Logouts.Tombstones.FinalKeyOf(slot.Key), ArrivalOf(slot.ArrivedAt));
             Tombstones.Add(slot.IsLogout ? new(key, [], arrival) { Leaves = TombstoneKind.Final } : new(key, [slot], arrival));

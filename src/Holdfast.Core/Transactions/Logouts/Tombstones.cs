@@ -13,7 +13,6 @@ internal sealed class Tombstones
     /// <summary>Each save needs one, so those of the usual databases are built once.</summary>
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
 
-    private readonly byte[][] _finalPrefixes;
     private readonly IEntryStore _store;
     private readonly ILogger _logger;
     private readonly Counter<long> _afterFinal;
@@ -25,8 +24,7 @@ internal sealed class Tombstones
     /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
     public Tombstones(SessionServiceOptions options, IEntryStore store, IMeterFactory meters, TimeProvider time, ILogger logger)
     {
-        _finalPrefixes = [.. options.FinalLogout.Prefixes.Select(prefix => Encoding.UTF8.GetBytes(prefix))];
-        FinalTtl = options.FinalLogout.Time;
+        Final = new(options.FinalLogout, options.SessionKeys.Frameworks);
         (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
         Unsaved = new(store);
         var meter = meters.Create(RequestMetrics.MeterName);
@@ -52,7 +50,9 @@ internal sealed class Tombstones
         _refused.Add(0);
     }
 
-    public TimeSpan FinalTtl { get; }
+    public FinalLogouts Final { get; }
+
+    public TimeSpan FinalTtl => Final.Ttl;
 
     public UnsavedTombstones Unsaved { get; }
 
@@ -74,25 +74,14 @@ internal sealed class Tombstones
     public SessionKey KeyOf(in SessionKey key) =>
         RecordFamilies.Tombstone.KeyOf(_store.Traits.StoresKeysAsText ? HashOf(key) : key.Utf8.Span).WithRequestOf(key);
 
-    /// <summary>Whether <c>sessions.final_logout</c> holds for a client's key, in any database.</summary>
-    public bool IsFinal(in SessionKey key)
-    {
-        foreach (var prefix in _finalPrefixes)
-        {
-            if (Databases.NameOf(key).Span.StartsWith(prefix))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    /// <inheritdoc cref="FinalLogouts.Covers"/>
+    public bool IsFinal(in SessionKey key) => Final.Covers(key);
 
     public void ReportRefused() => _refused.Add(1);
 
     public void ReportDropped(in SessionKey key, TombstoneKind cause)
     {
-        if (cause == TombstoneKind.Final)
+        if (cause == TombstoneKind.Final && Final.HasPrefix(key))
         {
             Reuse.NoteDropped(key, _store.NowMs);
         }
@@ -113,7 +102,11 @@ internal sealed class Tombstones
             && IsFinal(slot.Key)
         )
         {
-            Reuse.NoteLogout(slot.Key, _store.NowMs);
+            Final.NoteLogout(slot, _store.NowMs);
+            if (Final.HasPrefix(slot.Key))
+            {
+                Reuse.NoteLogout(slot.Key, _store.NowMs);
+            }
         }
 
         if (slot.Change == ChangeKind.Put && (slot.Intent & Intent.Create) != 0 && IsFinal(slot.Key))
@@ -127,7 +120,7 @@ internal sealed class Tombstones
     {
         foreach (var slot in slots)
         {
-            if (failure.Status == StoreStatus.OutOfSpace && slot.IsLogout && IsFinal(slot.Key))
+            if (failure.Status == StoreStatus.OutOfSpace && slot.IsLogout && Final.AppliesTo(slot))
             {
                 Unsaved.Add(FinalKeyOf(slot.Key), _store.NowMs + (long)FinalTtl.TotalMilliseconds);
             }

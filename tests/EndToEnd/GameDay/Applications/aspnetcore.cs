@@ -3,6 +3,8 @@
 #:property ThreadPoolMinThreads=32
 #:package Microsoft.Extensions.Caching.StackExchangeRedis@10.0.15
 
+using System.Net.Sockets;
+
 // ASP.NET Core with its session middleware on its Redis cache, and the defaults of both. A page that waits holds a thread.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -18,6 +20,13 @@ app.MapPost("/login", (HttpContext context) =>
 {
     context.Session.SetString("user", context.Request.Form["user"].ToString());
     return Page(context.Session);
+});
+app.MapPost("/slow", async (HttpRequest request) =>
+{
+    request.HttpContext.Session.SetString("slow", "yes");
+    using TcpClient gate = new("127.0.0.1", builder.Configuration.GetValue<int>("GATE"));
+    _ = await gate.GetStream().ReadAsync(new byte[1]); // until the test hangs up
+    return Page(request.HttpContext.Session);
 });
 app.MapPost("/logout", (HttpContext context) =>
 {

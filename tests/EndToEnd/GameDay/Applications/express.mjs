@@ -1,4 +1,5 @@
 // Express with express-session, connect-redis and node-redis, all with their defaults.
+import { connect } from 'node:net';
 import express from 'express';
 import session from 'express-session';
 import { RedisStore } from 'connect-redis';
@@ -17,6 +18,10 @@ app.get('/', (request, response) => response.send(page(request.session)));
 app.post('/login', express.urlencoded(), (request, response) => {
   request.session.user = request.body.user;
   response.send(page(request.session));
+});
+app.post('/slow', (request, response) => {
+  request.session.slow = Date.now();
+  connect(process.env.GATE, '127.0.0.1').resume().on('close', () => response.send(page(request.session))); // when the test hangs up
 });
 app.post('/logout', (request, response, next) => {
   request.session.destroy((error) => (error ? next(error) : response.send(page({}))));

@@ -9,9 +9,15 @@ if (getenv('SETUP') === 'locks') {
     set_error_handler(fn ($level, $message) => throw new ErrorException($message));
 }
 
+if (getenv('SETUP') === 'strict') {
+    ini_set('session.use_strict_mode', '1');
+}
+
 session_start();
 if ($_SERVER['REQUEST_URI'] === '/login') {
     $_SESSION['user'] = $_POST['user'];
+} elseif ($_SERVER['REQUEST_URI'] === '/slow') {
+    $_SESSION['slow'] = microtime() . stream_get_contents(fsockopen('127.0.0.1', getenv('GATE'))); // until the test hangs up
 } elseif ($_SERVER['REQUEST_URI'] === '/logout') {
     $_SESSION = [];
     session_destroy();

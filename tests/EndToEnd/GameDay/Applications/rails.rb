@@ -30,6 +30,7 @@ class PagesController < ActionController::Base
   def show
     case params[:button]
     when "login" then session[:user] = params[:user]
+    when "slow" then session[:slow] = [session[:user], TCPSocket.open("127.0.0.1", ENV.fetch("GATE"), &:read)] # until the test hangs up
     when "logout" then reset_session
     end
 

@@ -35,6 +35,8 @@ final class Site extends Kernel
         $session->start();
         if ($button === 'login') {
             $session->set('user', $request->request->get('user'));
+        } elseif ($button === 'slow') {
+            $session->set('slow', microtime() . stream_get_contents(fsockopen('127.0.0.1', getenv('GATE')))); // until the test hangs up
         } elseif ($button === 'logout') {
             $session->invalidate();
         }

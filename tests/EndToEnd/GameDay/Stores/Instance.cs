@@ -20,6 +20,9 @@ internal sealed class Instance : IAsyncDisposable
         (Port, RedisPort) = holdsPorts ? (_held[0].Port, _held[1].Port) : (Ports.Free(), Ports.Free());
     }
 
+    /// <summary>The value of <c>sessions.frameworks</c>; null for none.</summary>
+    public string? Frameworks { get; init; } = Framework.AllNames;
+
     public int Port { get; }
 
     public int RedisPort { get; }
@@ -30,7 +33,7 @@ internal sealed class Instance : IAsyncDisposable
 
     public async Task StartAsync() =>
         _process = await HoldfastProcess.StartAsShippedAsync(
-            _storage,
+            Frameworks is null ? _storage : $"{_storage}\nsessions.frameworks: {Frameworks}",
             Port,
             RedisPort,
             [.. _held.Select(port => port.Descriptor)]

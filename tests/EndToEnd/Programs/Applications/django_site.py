@@ -1,5 +1,6 @@
 """Django with its sessions in database 1. With SECRET, django.contrib.auth checks each login."""
 import os
+import socket
 
 import django
 from django.conf import settings
@@ -53,12 +54,19 @@ def add(request):
     return page(request)
 
 
+def slow(request):
+    request.session["slow"] = True
+    with socket.create_connection(("127.0.0.1", int(os.environ["GATE"]))) as gate:
+        gate.recv(1)  # until the test hangs up
+    return page(request)
+
+
 def logout(request):
     request.session.flush()
     return page(request)
 
 
-urlpatterns = [path("", page), path("login", login), path("add", add), path("logout", logout)]
+urlpatterns = [path("", page), path("login", login), path("add", add), path("slow", slow), path("logout", logout)]
 
 if __name__ == "__main__":
     execute_from_command_line()

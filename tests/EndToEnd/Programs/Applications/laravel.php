@@ -66,6 +66,11 @@ Route::middleware($middleware)->group(function () {
         return page();
     })->block(600, 600);
 
+    Route::post('/slow', function () {
+        session(['slow' => stream_get_contents(fsockopen('127.0.0.1', getenv('GATE')))]); // until the test hangs up
+        return page();
+    });
+
     Route::post('/clear-cache', function () {
         Cache::flush();
         return page();

@@ -1,6 +1,6 @@
 using Holdfast.Health;
+using Holdfast.Observing;
 using Holdfast.Telemetry;
-using Holdfast.Users;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -6,8 +6,7 @@ using Holdfast.Sessions;
 using Holdfast.Telemetry.Prefixes;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Redis;
-using Holdfast.Transactions;
-using Microsoft.Extensions.Logging.Abstractions;
+using Holdfast.Tests.Users;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -105,8 +104,8 @@ public sealed class PrefixTests
         using MeasuredMeters meters = new();
         await using var store = folder.Open(_time);
         var options = new HoldfastOptions().Sessions;
-        SessionService other = new(options, store, meters, _time, NullLogger.Instance);
-        SessionService service = new(options, store, meters, _time, NullLogger.Instance);
+        var other = TestService.Create(options, store, meters, _time);
+        var service = TestService.Create(options, store, meters, _time);
         SessionKey key = new("sess:a"u8.ToArray());
         await other.WriteAsync(key, new([1]), new SessionTtl(60), Condition.Always);
 

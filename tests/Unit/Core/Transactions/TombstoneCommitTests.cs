@@ -6,8 +6,8 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
+using Holdfast.Tests.Users;
 using Holdfast.Transactions;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -251,6 +251,6 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     {
         HoldfastOptions options = new() { FinalLogout = { Time = TimeSpan.FromSeconds(60), Prefixes = [prefix] } };
         SteppedStore store = new(isPlain ? new PlainEntryStore(_table, _time) : _embedded ??= _folder.Open(_time));
-        return (new SessionService(options.Sessions, store, _meters, _time, NullLogger.Instance), store);
+        return (TestService.Create(options.Sessions, store, _meters, _time), store);
     }
 }

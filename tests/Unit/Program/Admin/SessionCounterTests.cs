@@ -3,8 +3,8 @@ using Holdfast.Admin;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
+using Holdfast.Tests.Users;
 using Holdfast.Transactions;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -21,7 +21,7 @@ public sealed class SessionCounterTests : IDisposable
 
     public SessionCounterTests()
     {
-        _service = new(TestServer.Options().Sessions, _store, _meters, _time, NullLogger.Instance);
+        _service = TestService.Create(TestServer.Options().Sessions, _store, _meters, _time);
         _counter = new(_service);
         SessionMetrics.Register(_meters, _counter);
     }

@@ -2,6 +2,7 @@ using Holdfast.Admin;
 using Holdfast.Sessions;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
+using Holdfast.Tests.Users;
 using Xunit;
 
 namespace Holdfast.Tests.Admin;
@@ -50,7 +51,7 @@ public sealed class SessionsEndpointsTests
     {
         using MeasuredMeters meters = new();
         return await SessionsEndpoints.EndAllAsync(
-            new(TestServer.Options().Sessions, store, meters, TimeProvider.System, _log),
+            TestService.Create(TestServer.Options().Sessions, store, meters, TimeProvider.System, _log),
             new(database)
         );
     }

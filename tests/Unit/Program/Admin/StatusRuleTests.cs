@@ -2,10 +2,10 @@ using Holdfast.Admin;
 using Holdfast.Cli;
 using Holdfast.Engines;
 using Holdfast.Health;
+using Holdfast.Observing;
 using Holdfast.Peers;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxying;
-using Holdfast.Users;
 using Xunit;
 
 namespace Holdfast.Tests.Admin;

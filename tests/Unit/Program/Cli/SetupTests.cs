@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Holdfast.Configuration;
+using Holdfast.Frameworks;
 using Holdfast.Setup;
 using Xunit;
 
@@ -212,6 +213,25 @@ public sealed class SetupTests : IDisposable
             using var certificate = X509CertificateLoader.LoadCertificateFromFile(_folder.Combine(file));
             return certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages["1.3.6.1.5.5.7.3.2"]
                 is not null;
+        }
+    }
+
+    [Fact]
+    public void The_frameworks_go_into_the_file_of_the_operator_and_stay_there()
+    {
+        WriteWith("django,express,prefix=shop:");
+        var first = Write();
+        WriteWith("django,express,prefix=shop:");
+
+        var instance = ConfigurationLoader.Load(_folder.Combine("a/holdfast.yaml"), [], needsSecrets: false, false);
+        Assert.Equal(["django", "express,prefix=shop:"], instance.Options.SessionKeys.Frameworks.Select(named => $"{named}"));
+        Assert.Contains("Change that line", Assert.Throws<IOException>(() => WriteWith("php")).Message, StringComparison.Ordinal);
+        Assert.Equal(first, Write());
+
+        void WriteWith(string frameworks)
+        {
+            Assert.Null(NamedFramework.Parse(frameworks.Split(','), out var named));
+            SiteFiles.Write(new(["a", "b.example", "c-1"], ["web1"]), new(_folder.Path), TimeProvider.System.GetUtcNow(), named);
         }
     }
 

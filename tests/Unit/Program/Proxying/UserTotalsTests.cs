@@ -1,5 +1,5 @@
+using Holdfast.Observing;
 using Holdfast.Proxying;
-using Holdfast.Users;
 using Xunit;
 
 namespace Holdfast.Tests.Proxying;

@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text;
+using Holdfast.Frameworks;
+using Holdfast.Sessions;
+
+namespace Holdfast.Configuration;
+
+/// <summary>Tells whether the operator has named a key as a session. Nothing here allocates for a key.</summary>
+internal sealed class NamedKeys(SessionKeyOptions options)
+{
+    private readonly NamedFramework[] _frameworks = [.. options.Frameworks];
+    private readonly byte[][] _prefixes = [.. options.Prefixes.Select(Encoding.UTF8.GetBytes)];
+    private readonly HashSet<int> _databases =
+    [
+        .. options.Databases.Select(text => int.Parse(text, CultureInfo.InvariantCulture)),
+    ];
+
+    /// <summary>Whether <c>sessions.key_prefixes</c> or <c>sessions.key_databases</c> is set.</summary>
+    public bool HasLists => _prefixes.Length + _databases.Count > 0;
+
+    public Framework? FindFramework(in SessionKey key) => NamedFramework.Find(_frameworks, key);
+
+    public bool IsListed(in SessionKey key)
+    {
+        var hasPrefix = _prefixes.Length == 0;
+        foreach (var prefix in _prefixes)
+        {
+            hasPrefix |= Databases.NameOf(key).Span.StartsWith(prefix);
+        }
+
+        return HasLists
+            && hasPrefix
+            && (_databases.Count == 0 || _databases.Contains(Databases.DatabaseOf(key.Utf8.Span)!.Value));
+    }
+}

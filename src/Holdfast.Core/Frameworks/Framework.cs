@@ -1,0 +1,125 @@
+using System.Text;
+using Holdfast.Frameworks.Serializers;
+
+namespace Holdfast.Frameworks;
+
+internal enum LogoutKind
+{
+    Deletes,
+
+    /// <summary>It saves an empty session under the same key, which no store can tell from any other save.</summary>
+    Empties,
+}
+
+/// <summary>What a framework does when a cookie brings the id of a session that has ended.</summary>
+internal enum IdReuse
+{
+    /// <summary>It draws a new id.</summary>
+    Never,
+
+    /// <summary>It saves a guest's session under the old id, but each login draws a new one.</summary>
+    ForGuests,
+
+    /// <summary>It keeps the id, unless a setting makes it ask with <c>EXISTS</c> before each read.</summary>
+    UnlessChecked,
+
+    /// <summary>It keeps the id, also for the next login.</summary>
+    Always,
+}
+
+/// <summary>What a page sends to keep an unchanged session alive.</summary>
+internal enum Renewal
+{
+    /// <summary>Nothing: only a change gives the session a new TTL.</summary>
+    None,
+    Expire,
+    Save,
+
+    /// <summary>It saves the time of the page, and sets an absolute expiry. The framework checks a session's age itself.</summary>
+    SaveAndExpireAt,
+}
+
+/// <summary>One row of the <see cref="FrameworkTable"/>.</summary>
+internal sealed class Framework(string name, string title)
+{
+    /// <summary>As an operator writes it.</summary>
+    public string Name => name;
+
+    /// <summary>As the manual writes it.</summary>
+    public string Title => title;
+
+    /// <summary>The forms of its default keys, the newest first.</summary>
+    public required KeyForm[] Keys { get; init; }
+
+    public required IdForm Id { get; init; }
+
+    /// <summary>What the framework puts between the prefix of its own setting and the id.</summary>
+    public string AfterOwnPrefix { get; init; } = "";
+
+    /// <summary>Prefixes of its other or older stores, before the cookie's plain value. Only the search for a cookie tries them.</summary>
+    public string[] OtherPrefixes { get; init; } = [];
+
+    /// <summary>What the key of a session's lock has before and after the id; null if it takes no locks.</summary>
+    public (string BeforeId, string AfterId)? Lock { get; init; }
+
+    public required string CookieName { get; init; }
+
+    public required CookieForm Cookie { get; init; }
+
+    public LogoutKind Logout { get; init; }
+
+    public required IdReuse Reuse { get; init; }
+
+    /// <summary>What the application must do for its logouts to be final; null if nothing. It follows "logouts are final only".</summary>
+    public string? NeedsForFinalLogouts { get; init; }
+
+    public required Renewal Renewal { get; init; }
+
+    /// <summary>Whether a failed read can cost the user the cookie, with some version or setting.</summary>
+    public bool MayDropCookie { get; init; }
+
+    /// <summary>Whether it deletes a session whose login another secret has signed, just as at a logout.</summary>
+    public bool DeletesRejectedSessions { get; init; }
+
+    public required SessionFormat Format { get; init; }
+
+    /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
+    public bool AllowsFinalLogouts => Logout == LogoutKind.Deletes && Reuse != IdReuse.Always;
+
+    /// <summary>What the status says if it sees this framework's keys, and no setting names it.</summary>
+    public string Suggestion =>
+        field ??=
+            $"These are the keys of {title}. Name it with --framework {name}, or with 'sessions.frameworks: [{name}]'"
+            + (AllowsFinalLogouts ? ", to make its logouts final." : ".");
+
+    private KeyForm? UnderOwnPrefix => AfterOwnPrefix is "" ? null : field ??= KeyForm.AfterName("", AfterOwnPrefix);
+
+    public bool HasDefaultKey(ReadOnlySpan<byte> key)
+    {
+        foreach (var form in Keys)
+        {
+            if (form.Matches(key, Id))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a key shows that it is one of this framework's sessions, whatever prefix its site has chosen.</summary>
+    public bool HasKeyUnderAnyPrefix(ReadOnlySpan<byte> key) => HasDefaultKey(key) || UnderOwnPrefix?.Matches(key, Id) is true;
+
+    /// <summary>Returns all that can stand before the id.</summary>
+    /// <param name="own">The value of the framework's own setting, or all of a key up to its id.</param>
+    public IEnumerable<string> PrefixesFor(string own) => AfterOwnPrefix is "" ? [own] : [own, own.TrimEnd(':') + AfterOwnPrefix];
+
+    /// <summary>Returns the key that the session's lock would have, or null.</summary>
+    public byte[]? LockOf(byte[] key)
+    {
+        var idAt = Math.Max(0, key.Length - Id.MinLength);
+        return Lock is var (before, after) && (before is "" || Id.Fits(key.AsSpan(idAt)))
+            ? [.. key[..idAt], .. Encoding.ASCII.GetBytes(before), .. key[idAt..], .. Encoding.ASCII.GetBytes(after)]
+            : null;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text;
+
+namespace Holdfast.Frameworks;
+
+/// <summary>How a framework's keys begin, up to the id.</summary>
+internal sealed class KeyForm
+{
+    private readonly byte[] _constant;
+    private readonly bool _hasSiteName;
+
+    private KeyForm(string? siteName, string constant) =>
+        (Prefix, _constant, _hasSiteName) = (siteName + constant, Encoding.UTF8.GetBytes(constant), siteName is not null);
+
+    /// <summary>With the site's name as a new project has it.</summary>
+    public string Prefix { get; }
+
+    /// <summary>For people: the prefix, with a star in place of the site's name.</summary>
+    public string Pattern => _hasSiteName ? $"*{Constant}" : Prefix;
+
+    /// <summary>The end of the prefix that all sites share.</summary>
+    public string Constant => Encoding.UTF8.GetString(_constant);
+
+    public static KeyForm Exactly(string prefix) => new(siteName: null, prefix);
+
+    /// <summary>For a prefix that begins with a name of the site's choice. Its ids must all have one length.</summary>
+    public static KeyForm AfterName(string usualName, string constant) => new(usualName, constant);
+
+    public bool Matches(ReadOnlySpan<byte> name, IdForm id) =>
+        _hasSiteName
+            ? name.Length >= id.MinLength && name[..^id.MinLength].EndsWith(_constant) && id.Fits(name[^id.MinLength..])
+            : name.StartsWith(_constant) && id.Fits(name[_constant.Length..]);
+}

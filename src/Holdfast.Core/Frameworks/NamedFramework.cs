@@ -1,0 +1,87 @@
+using System.Globalization;
+using Holdfast.Sessions;
+
+namespace Holdfast.Frameworks;
+
+/// <summary>One item of <c>sessions.frameworks</c>: the operator's word that these keys are the sessions of a framework.</summary>
+/// <param name="prefix">Null for the framework's default keys.</param>
+/// <param name="database">Null for all.</param>
+internal sealed class NamedFramework(Framework framework, string? prefix = null, int? database = null)
+{
+    private readonly KeyForm[] _forms = prefix is null
+        ? framework.Keys
+        : [.. framework.PrefixesFor(prefix).Select(KeyForm.Exactly)];
+
+    public Framework Framework => framework;
+
+    public string? Prefix => prefix;
+
+    public int? Database => database;
+
+    /// <summary>What the keys have before the id. A site with a name of its own in its default keys has another prefix.</summary>
+    public IEnumerable<string> Prefixes => _forms.Select(form => form.Prefix);
+
+    /// <summary>Reads names, each followed by its <c>prefix=</c> and <c>database=</c>. Returns the first wrong word, or null.</summary>
+    public static string? Parse(IEnumerable<string> words, out List<NamedFramework> named)
+    {
+        named = [];
+        foreach (var word in words)
+        {
+            switch (word.Split('=', 2), named.LastOrDefault())
+            {
+                case ([var name], _) when FindRow(name) is { } row:
+                    named.Add(new(row));
+                    break;
+                case (["prefix", [.., not '*'] text], { Prefix: null } last):
+                    named[^1] = new(last.Framework, text, last.Database);
+                    break;
+                case (["database", var text], { Database: null } last)
+                    when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number):
+                    named[^1] = new(last.Framework, last.Prefix, number);
+                    break;
+                default:
+                    return word;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the framework of the first item that has a key, or null.</summary>
+    public static Framework? Find(NamedFramework[] named, in SessionKey key)
+    {
+        foreach (var one in named)
+        {
+            if (one.Has(key))
+            {
+                return one.Framework;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>A sentence for the start.</summary>
+    public string DescribeLogouts() =>
+        $"{framework.Title}{(database is null ? "" : $" in database {database}")}{(prefix is null ? "" : $" under {prefix}")}: "
+        + (framework.NeedsForFinalLogouts is { } need ? $"logouts are final only {need}" : "logouts are final");
+
+    public override string ToString() =>
+        framework.Name + (prefix is null ? "" : $",prefix={prefix}") + (database is null ? "" : $",database={database}");
+
+    private static Framework? FindRow(string name) =>
+        FrameworkTable.All.FirstOrDefault(row => row.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private bool Has(in SessionKey key)
+    {
+        foreach (var form in _forms)
+        {
+            if (form.Matches(Databases.NameOf(key).Span, framework.Id))
+            {
+                return database is null || database == Databases.DatabaseOf(key.Utf8.Span);
+            }
+        }
+
+        return false;
+    }
+}

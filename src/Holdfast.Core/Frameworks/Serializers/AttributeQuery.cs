@@ -1,0 +1,98 @@
+namespace Holdfast.Frameworks.Serializers;
+
+/// <summary>Whether a session is one that a search asks for. Of several answers, the highest holds.</summary>
+internal enum Fit
+{
+    No,
+    Unknown,
+    Yes,
+}
+
+/// <summary>The question of <c>sessions end --attribute NAME=VALUE</c>. This class does no I/O.</summary>
+/// <param name="Name">A path with dots, from the top of the session.</param>
+internal sealed record AttributeQuery(string Name, string Value)
+{
+    /// <summary>This name also means the attribute in which the framework itself keeps the user.</summary>
+    public const string User = "user";
+
+    /// <summary>References can form circles, so that a path fits in very many ways.</summary>
+    private const int MaxSteps = 1_000_000;
+
+    /// <summary>Returns null unless the text has a name and a value.</summary>
+    public static AttributeQuery? Parse(string text) =>
+        text.Split('=', 2) is [[_, ..] name, [_, ..] value] ? new(name, value) : null;
+
+    public Fit Judge(Item session, SessionFormat format)
+    {
+        IdAttribute[] attributes = Name == User && format.Login is { } login ? [new(Name), login] : [new(Name)];
+        Walk walk = new();
+        var fits =
+            from attribute in attributes
+            from path in format.Sections.Select(section => $"{section}.{attribute.Name}").Append(attribute.Name)
+            from found in walk.Find(session, path)
+            select Judge(found, attribute, walk);
+        var fit = fits.DefaultIfEmpty().Max();
+        return fit == Fit.No && walk.Steps > MaxSteps ? Fit.Unknown : fit;
+    }
+
+    public override string ToString() => "(attribute)";
+
+    private Fit Judge(Item found, IdAttribute attribute, Walk walk)
+    {
+        IEnumerable<Item> candidates =
+            found.Kind == ItemKind.Text
+                ? [found]
+                : attribute.IdPaths.DefaultIfEmpty("id").SelectMany(path => walk.Find(found, path));
+        var ids = candidates.Where(item => item.Kind == ItemKind.Text).ToList();
+        return ids.Exists(id => id.Text == Value) ? Fit.Yes
+            : ids.Count > 0 || found.Kind == ItemKind.Null ? Fit.No
+            : Fit.Unknown;
+    }
+
+    private sealed class Walk
+    {
+        public int Steps { get; private set; }
+
+        /// <summary>Returns the items at the end of a path, and an opaque one for each part that may hide it.</summary>
+        public List<Item> Find(Item start, string path)
+        {
+            List<Item> found = [];
+            Stack<(Item Owner, string Path)> open = new([(start, path)]);
+            while (Steps <= MaxSteps && open.TryPop(out var next))
+            {
+                var hasMember = false;
+                foreach (var (name, member) in next.Owner.Members)
+                {
+                    Steps++;
+                    var rest = RestAfter(name, next.Path);
+                    hasMember |= rest is not null;
+                    if (rest is "")
+                    {
+                        found.Add(member);
+                    }
+                    else if (rest is not null)
+                    {
+                        open.Push((member, rest));
+                    }
+                }
+
+                found.AddRange(!hasMember && next.Owner.Kind == ItemKind.Opaque ? [Item.Opaque()] : []);
+            }
+
+            return found;
+        }
+
+        /// <summary>Returns null unless a path begins with a name. The name itself may have dots.</summary>
+        private static string? RestAfter(string name, string path)
+        {
+            var firstEnd = path.IndexOf('.', StringComparison.Ordinal) is >= 0 and var dot ? dot : path.Length;
+            var length =
+                path.AsSpan(0, firstEnd) is [.. var start, '*'] && name.AsSpan().StartsWith(start) ? firstEnd
+                : path.StartsWith(name, StringComparison.Ordinal) ? name.Length
+                : -1;
+            return length == path.Length ? ""
+                : length > 0 && path[length] == '.' ? path[(length + 1)..]
+                : null;
+        }
+    }
+}

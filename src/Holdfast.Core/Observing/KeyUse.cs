@@ -1,0 +1,40 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Observing;
+
+internal enum KeyRead : byte
+{
+    None,
+    Hit,
+    Miss,
+}
+
+internal enum KeyWrite : byte
+{
+    None,
+
+    /// <summary>A new value, as a page gives its session.</summary>
+    Save,
+
+    /// <summary>Only a new expiry.</summary>
+    Renew,
+
+    /// <summary>A change of a counter, set or list.</summary>
+    Edit,
+    Delete,
+    Rename,
+}
+
+/// <summary>What a served request has done with one key: first the read, and then the write.</summary>
+/// <param name="ExpiresAtMs">The expiry afterwards; 0 for never.</param>
+/// <param name="Expired">What a miss has found.</param>
+internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long ExpiresAtMs = 0, ExpiredEntry? Expired = null)
+{
+    /// <summary>The commands of one pipeline can miss a key several times, and after its delete.</summary>
+    public int Misses { get; init; } = Read == KeyRead.Miss ? 1 : 0;
+
+    /// <summary>The size of the value afterwards; 0 if it is unknown.</summary>
+    public long Size { get; init; }
+
+    public bool GivesTtl => Write is KeyWrite.Save or KeyWrite.Renew;
+}

@@ -1,4 +1,0 @@
-namespace Holdfast.Users;
-
-/// <summary>Reads that found no key, by how the key had ended.</summary>
-internal sealed record MissCounts(long Expired, long Deleted, long Flushed, long Unknown);

@@ -1,7 +1,0 @@
-namespace Holdfast.Users;
-
-/// <summary>An alarm: many users have lost their sessions at once.</summary>
-/// <param name="Cause">The label <c>cause</c> of <c>holdfast_users_lost</c>.</param>
-/// <param name="Summary">Sentences with the number of users, the likely cause and the remedy.</param>
-/// <param name="IsActive">False once no more users were lost for five minutes.</param>
-internal sealed record UserLoss(string Cause, string Summary, DateTimeOffset Since, bool IsActive);

@@ -1,0 +1,33 @@
+using Holdfast.Users.Sampling;
+
+namespace Holdfast.Users.Losses;
+
+/// <summary>Decides whether many users have lost their sessions at once. This class does no I/O.</summary>
+/// <remarks>
+/// A loss that Holdfast has seen goes before one that it infers from silence, so that one event gets one cause. No rule looks at the rate of
+/// hits or misses: bots raise the share of misses, and a lunch break lowers the hits.
+/// </remarks>
+internal static class LossRule
+{
+    /// <summary>Returns the largest loss that pages, or else the largest ticket or suspicion, or null.</summary>
+    public static MassLoss? Find(IEnumerable<WatchedSession> sessions, long nowMs) =>
+        Largest(
+            from session in sessions
+            group session by (session.Shape.Database, session.Kind) into alike
+            let found = Find(new Population([.. alike], nowMs))
+            select found is null || alike.Key.Kind.Pages
+                ? found
+                : found with
+                {
+                    Doubt = "These keys may be no sessions. If they are, name their framework in sessions.frameworks.",
+                }
+        );
+
+    public static MassLoss? Largest(IEnumerable<MassLoss?> losses) =>
+        losses.OfType<MassLoss>().MaxBy(loss => (loss.Pages, loss.Doubt is null, loss.Lost));
+
+    private static MassLoss? Find(Population users) =>
+        SeenLosses.Find(users) is var seen && seen is { Pages: true }
+            ? seen
+            : ShrunkTtl.Find(users) ?? Silence.FindAfterLostReads(users) ?? seen ?? Silence.FindOfOlderSessions(users);
+}

@@ -1,0 +1,30 @@
+using Holdfast.Frameworks;
+using Holdfast.Observing;
+
+namespace Holdfast.Admin;
+
+/// <summary>Tells the operator when <c>sessions.frameworks</c> does not do what it promises.</summary>
+internal static class FrameworkFindings
+{
+    /// <param name="notFinal">A named framework whose recent logout could not be final; null for none.</param>
+    public static IEnumerable<Finding> Of(IReadOnlyList<NamedFramework> named, UserReport users, Framework? notFinal)
+    {
+        if (named.Count > 0 && users.SessionKeys is [var commonest, ..] && users.SessionKeys.All(keys => keys.Basis != "setting"))
+        {
+            yield return new(
+                Impact.Warning,
+                $"The sessions in use have the keys {commonest.Pattern} in database {commonest.Database}, which sessions.frameworks does not name. "
+                    + "So their logouts are not final, and their loss pages nobody. Correct the framework, its prefix or its database."
+            );
+        }
+
+        if (notFinal is not null)
+        {
+            yield return new(
+                Impact.Warning,
+                $"A logout of {notFinal.Title} in the last hour was not final, so a slow page could undo it. "
+                    + $"Its logouts are final only {notFinal.NeedsForFinalLogouts}."
+            );
+        }
+    }
+}

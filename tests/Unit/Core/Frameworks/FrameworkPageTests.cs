@@ -1,0 +1,120 @@
+using System.Text.RegularExpressions;
+using Holdfast.Frameworks;
+using Xunit;
+
+namespace Holdfast.Tests.Frameworks;
+
+/// <summary>The manual says of each framework what its row says.</summary>
+public sealed class FrameworkPageTests
+{
+    private const string Marker =
+        "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n";
+
+    private static readonly string s_guide = File.ReadAllText(RepositoryRoot.Combine("docs/connect/frameworks.md"));
+
+    [Fact]
+    public void The_reference_has_the_table()
+    {
+        var path = RepositoryRoot.Combine("docs/reference/frameworks.md");
+        var page = File.ReadAllText(path);
+        var start = page.IndexOf(Marker, StringComparison.Ordinal) + Marker.Length;
+        if (Environment.GetEnvironmentVariable("HOLDFAST_WRITE_PAGES") == "1")
+        {
+            File.WriteAllText(path, page[..start] + Tables());
+        }
+
+        Assert.Equal(Tables(), File.ReadAllText(path)[start..]);
+    }
+
+    [Fact]
+    public void Each_section_of_the_guide_begins_with_the_line_and_says_what_a_final_logout_needs() =>
+        Assert.All(FrameworkTable.All, row =>
+        {
+            var section = Regex.Match(s_guide, $@"(?s)\n## {Regex.Escape(row.Title)}\n\n(.*?)(\n## |\z)").Groups[1].Value;
+            var text = section is "" ? Regex.Match(s_guide, $@"\n\| {Regex.Escape(row.Title)}\b.*").Value : section;
+
+            Assert.Matches(
+                section is ""
+                    ? $@"^\n\|[^|]+\| `--framework {row.Name}` "
+                    : $@"^```sh\nholdfast serve .*--framework {row.Name}\n",
+                text
+            );
+            Assert.Contains(
+                row.NeedsForFinalLogouts ?? "",
+                Regex.Replace(text, @"`|\[|\]\([^)]*\)", ""),
+                StringComparison.Ordinal
+            );
+        });
+
+    [Fact]
+    public void The_README_names_each_framework_that_has_a_section()
+    {
+        var rows = Regex.Matches(
+            File.ReadAllText(RepositoryRoot.Combine("README.md")),
+            @"\n\| \[([^\],]+)[^|]*\| `--framework (\w+)` \|"
+        );
+
+        Assert.Equal(
+            FrameworkTable
+                .All.Where(row => s_guide.Contains($"\n## {row.Title}\n", StringComparison.Ordinal))
+                .Select(row => (row.Title, row.Name))
+                .Order(),
+            rows.Select(row => (row.Groups[1].Value, row.Groups[2].Value)).Distinct().Order()
+        );
+    }
+
+    [Fact]
+    public void The_guide_warns_of_exactly_the_frameworks_that_may_drop_the_cookie()
+    {
+        var lines = s_guide.Split("| after a failed read |")[1].Split("\n\n")[0].Split('\n')[2..];
+
+        Assert.All(lines, line =>
+            Assert.Equal(
+                FrameworkTable.All.Single(row => line.StartsWith($"| {row.Title} ", StringComparison.Ordinal)).MayDropCookie,
+                line.Contains("**", StringComparison.Ordinal)
+            )
+        );
+    }
+
+    private static string Tables() =>
+        Table(
+            "Keys and cookies",
+            ("name", row => $"`{row.Name}`"),
+            ("default keys, before the id", row =>
+                Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))
+            ),
+            ("with `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
+            ("cookie", row => $"`{row.CookieName}`: {row.Cookie.Description}")
+        )
+        + Table(
+            "Logouts",
+            ("a logout", row => row.Logout == LogoutKind.Deletes ? "deletes the session" : "saves an empty session"),
+            ("uses the id again", row => row.Reuse switch
+                {
+                    IdReuse.Never => "no",
+                    IdReuse.ForGuests => "only for a guest",
+                    IdReuse.UnlessChecked => "by default",
+                    _ => "yes",
+                }),
+            ("logouts are final", row =>
+                row.NeedsForFinalLogouts is { } need ? $"only {Regex.Replace(need, @"\w+[._][\w.]*\w( = 1)?", "`$0`")}" : "yes"
+            )
+        )
+        + Table("Stored sessions", ("a page renews it with", row => row.Renewal switch
+                {
+                    Renewal.None => "nothing",
+                    Renewal.Expire => "`EXPIRE`",
+                    Renewal.Save => "a save",
+                    _ => "a save and `PEXPIREAT`",
+                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("`user` also means", row => row.Format.Login is { } login ? $"`{login.Name}`" : "–"));
+
+    private static string Join(IEnumerable<string> items) => string.Join(", ", items);
+
+    private static string Table(string title, params (string Head, Func<Framework, string> Cell)[] columns) =>
+        $"\n## {title}\n\n| framework | {string.Join(" | ", columns.Select(column => column.Head))} |\n|---|{string.Concat(columns.Select(_ => "---|"))}\n"
+        + string.Concat(
+            FrameworkTable.All.Select(row =>
+                $"| {row.Title} | {string.Join(" | ", columns.Select(column => column.Cell(row)))} |\n"
+            )
+        );
+}

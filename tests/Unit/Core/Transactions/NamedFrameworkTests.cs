@@ -1,0 +1,89 @@
+using Holdfast.Tests.Redis;
+using Holdfast.Tests.Users;
+using Xunit;
+
+namespace Holdfast.Tests.Transactions;
+
+/// <summary>The logouts of <c>sessions.frameworks</c>. Each step is a page with a connection of its own, and <c>K</c> is the session's key.</summary>
+public sealed class NamedFrameworkTests
+{
+    private const string Id = "k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa01234567";
+    private const string Php = "PHPREDIS_SESSION:" + Id;
+
+    [Theory]
+    [InlineData("express", "sess:" + Id, 0, true)]
+    [InlineData("express", "sess:" + Id, 3, true)]
+    [InlineData("express", "sess:limiter", 0, false)]
+    [InlineData("django", "sess:" + Id, 0, false)]
+    [InlineData("express,prefix=shop:,database=3", "shop:" + Id, 3, true)]
+    [InlineData("express,prefix=shop:,database=3", "shop:" + Id, 0, false)]
+    [InlineData("express,prefix=shop:,database=3", "sess:" + Id, 3, false)]
+    [InlineData(
+        "express,database=3,django,prefix=shop",
+        "shop:1:django.contrib.sessions.cacheabcdefghijklmnopqrstuvwxyz012345",
+        0,
+        true
+    )]
+    [InlineData("laravel", "laravel_database_" + Id, 0, true)]
+    [InlineData("laravel", "laravel_database_5c785c036466adea360111aa28563bfd556b5fba", 0, false)]
+    [InlineData("aspnetcore", "0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", 0, false)]
+    [InlineData("gorilla", "session_AAAAAAAAAAAAAAAAAAAAAAAAAA234567BBBBBBBBBBBBBBBBBBBB", 0, false)]
+    public async Task A_logout_is_final_for_exactly_the_named_sessions_whose_id_is_not_used_again(
+        string named,
+        string key,
+        int database,
+        bool isFinal
+    )
+    {
+        await using var server = await EmbeddedServer.StartAsync(TestService.Naming(named));
+
+        var reply = await PageAsync(server, key, $"SELECT {database}; SET K in; GET K; DEL K; SET K late; EXISTS K");
+
+        Assert.Equal(isFinal ? ":0" : ":1", reply);
+    }
+
+    [Theory]
+    [InlineData("EXISTS K; GET K; DEL K", true)]
+    [InlineData("GET K; DEL K", false)]
+    [InlineData("EXISTS Kx; GET K; DEL K", false)]
+    public async Task A_logout_of_PHP_is_final_only_in_strict_mode_and_the_status_says_so(string logout, bool isFinal)
+    {
+        await using var server = await EmbeddedServer.StartAsync(TestService.Naming("php"));
+        await PageAsync(server, Php, "SET K in");
+
+        await PageAsync(server, Php, logout);
+
+        Assert.Equal(isFinal ? ":0" : ":1", await PageAsync(server, Php, "GET K; SETEX K 1440 again; EXISTS K"));
+        Assert.Equal(!isFinal, (await server.ReadStatusAsync()).Contains("session.use_strict_mode", StringComparison.Ordinal));
+    }
+
+    /// <summary>The response of the slow page gives the browser the old id again, and the login form keeps its token under that id.</summary>
+    [Fact]
+    public async Task Laravel_saves_a_guest_under_the_old_id_but_no_slow_page_does()
+    {
+        const string Key = "laravel_database_" + Id;
+        await using var server = await EmbeddedServer.StartAsync(TestService.Naming("laravel"));
+        await using var slow = await server.ConnectAsync();
+        await PageAsync(server, Key, "SETEX K 7200 user");
+        await slow.AskAsync("GET", Key);
+        await PageAsync(server, Key, "GET K; DEL K");
+
+        await PageAsync(server, Key, "GET K; SETEX K 7200 token");
+        await slow.AskAsync("SETEX", Key, "7200", "user");
+
+        Assert.Equal("$5\r\ntoken", await PageAsync(server, Key, "GET K"));
+    }
+
+    /// <summary>Returns the last reply.</summary>
+    private static async Task<string> PageAsync(EmbeddedServer server, string key, string commands)
+    {
+        await using var client = await server.ConnectAsync();
+        var reply = "";
+        foreach (var command in commands.Split("; "))
+        {
+            reply = await client.AskAsync(command.Replace(" K", $" {key}", StringComparison.Ordinal).Split(' '));
+        }
+
+        return reply.TrimEnd();
+    }
+}
