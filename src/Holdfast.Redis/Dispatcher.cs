@@ -59,12 +59,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 server.Sessions.Users.NoteServed(client.Address);
             }
 
-            if (operation == Operation.Read && call.KeyCount == 1 && command.IsAdmitted)
-            {
-                var isCheck = call.Command!.Name == "EXISTS";
-                server.Sessions.Tombstones.Final.NoteRead(client.Notes, call.KeyAt(0), isCheck, command.Effect.Hits > 0);
-            }
-
+            NotePage(call, reply);
             if (reply.Kind == ReplyKind.Integer)
             {
                 NoteLogins(call, reply.Number);
@@ -203,6 +198,21 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 isProxied
             );
             server.Sessions.Users.NoteTrouble(call.NamedKeys(), trouble);
+        }
+    }
+
+    /// <summary>What a page has read decides whether a final logout may drop its save.</summary>
+    private void NotePage(Call call, in Reply reply)
+    {
+        var logouts = server.Sessions.Tombstones.Final;
+        switch (logouts.NeedsReads ? (call.Command?.Name, reply.Kind) : default)
+        {
+            case ("EXISTS", ReplyKind.Integer):
+                logouts.NoteCheck(call.Client.Notes, call.Key);
+                break;
+            case ("GET", ReplyKind.String or ReplyKind.Null):
+                logouts.NoteRead(call.Client.Notes, call.Key, reply.Bytes.Span, isMissing: reply.Kind == ReplyKind.Null);
+                break;
         }
     }
 

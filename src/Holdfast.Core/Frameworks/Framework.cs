@@ -3,14 +3,6 @@ using Holdfast.Frameworks.Serializers;
 
 namespace Holdfast.Frameworks;
 
-internal enum LogoutKind
-{
-    Deletes,
-
-    /// <summary>It saves an empty session under the same key, which no store can tell from any other save.</summary>
-    Empties,
-}
-
 /// <summary>What a framework does when a cookie brings the id of a session that has ended.</summary>
 internal enum IdReuse
 {
@@ -53,6 +45,9 @@ internal sealed class Framework(string name, string title)
 
     public required IdForm Id { get; init; }
 
+    /// <summary>Whether its cache has the same prefix, so that only the id tells a session.</summary>
+    public bool SharesPrefix { get; init; }
+
     /// <summary>What the framework puts between the prefix of its own setting and the id.</summary>
     public string AfterOwnPrefix { get; init; } = "";
 
@@ -66,11 +61,13 @@ internal sealed class Framework(string name, string title)
 
     public required CookieForm Cookie { get; init; }
 
-    public LogoutKind Logout { get; init; }
+    /// <summary>What an application calls to log out with a delete. No store can tell a logout that only changes the session from a save.</summary>
+    /// <remarks>Null if the framework has no such call, and saves an empty session.</remarks>
+    public required string? DeletedBy { get; init; }
 
     public required IdReuse Reuse { get; init; }
 
-    /// <summary>What the application must do for its logouts to be final; null if nothing. It follows "logouts are final only".</summary>
+    /// <summary>What else the site needs for its logouts to be final; null if nothing. It follows "logouts are final only".</summary>
     public string? NeedsForFinalLogouts { get; init; }
 
     public required Renewal Renewal { get; init; }
@@ -84,7 +81,7 @@ internal sealed class Framework(string name, string title)
     public required SessionFormat Format { get; init; }
 
     /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
-    public bool AllowsFinalLogouts => Logout == LogoutKind.Deletes && Reuse != IdReuse.Always;
+    public bool AllowsFinalLogouts => DeletedBy is not null && Reuse != IdReuse.Always;
 
     /// <summary>What the status says if it sees this framework's keys, and no setting names it.</summary>
     public string Suggestion =>

@@ -18,13 +18,14 @@ internal static class FrameworkTable
         {
             Keys = [Exactly("")],
             Id = s_guid,
+            SharesPrefix = true,
             CookieName = ".AspNetCore.Session",
             Cookie = CookieForm.Encrypted(
                 start: "CfDJ8",
                 "For a login, give the user's id with --user instead. For an ISession, unprotect the cookie's Base64 in the "
                     + "application with the IDataProtector for \"SessionMiddleware\", and ask again with the result."
             ),
-            Logout = LogoutKind.Empties,
+            DeletedBy = null,
             Reuse = IdReuse.Always,
             NeedsForFinalLogouts = "with the package Holdfast.AspNetCore",
             Renewal = Renewal.Expire,
@@ -38,21 +39,23 @@ internal static class FrameworkTable
             OtherPrefixes = [":1:django.contrib.sessions.cached_db"],
             CookieName = "sessionid",
             Cookie = CookieForm.Plain,
+            DeletedBy = "logout() or session.flush()",
             Reuse = IdReuse.Never,
             Renewal = Renewal.None,
             MayDropCookie = true,
             DeletesRejectedSessions = true,
-            Format = new(Serializer.Pickle, Serializer.Json) { Login = new("_auth_user_id") },
+            Format = new(Serializer.Pickle, Serializer.Json) { Logins = [new("_auth_user_id")] },
         },
         new("express", "Express")
         {
             Keys = [Exactly("sess:")],
-            Id = new(Base64Url, 24, 64),
+            Id = new(Base64Url + "+/=", 20, 256),
             CookieName = "connect.sid",
             Cookie = CookieForm.Signed,
+            DeletedBy = "session.destroy() or Passport's logout()",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Expire,
-            Format = new(Serializer.Json) { Login = new("passport.user") },
+            Format = new(Serializer.Json) { Logins = [new("passport.user")] },
         },
         new("laravel", "Laravel")
         {
@@ -67,6 +70,7 @@ internal static class FrameworkTable
 
             // Its login limiter has the same prefix before a SHA-1, and must go on counting after a delete.
             Id = new(Digits + Small + Capitals, 40) { Test = static id => id.ContainsAnyInRange((byte)'A', (byte)'Z') },
+            SharesPrefix = true,
             Lock = ("session:", ""),
             CookieName = "laravel_session",
             Cookie = CookieForm.Encrypted(
@@ -74,9 +78,10 @@ internal static class FrameworkTable
                 "On a web server, 'php artisan tinker' prints the id for Str::afterLast(Crypt::decryptString(urldecode('COOKIE')), '|'). "
                     + "Ask again with that id."
             ),
+            DeletedBy = "session()->invalidate()",
             Reuse = IdReuse.ForGuests,
             Renewal = Renewal.Save,
-            Format = new(Serializer.Php) { Login = new("login_web_*") },
+            Format = new(Serializer.Php) { Logins = [new("login_web_*"), new("login_*") { IsOfOtherUsers = true }] },
         },
         new("mediawiki", "MediaWiki")
         {
@@ -85,9 +90,10 @@ internal static class FrameworkTable
             AfterOwnPrefix = ":MWSession:",
             CookieName = "my_wiki_session",
             Cookie = CookieForm.NamedAfterSite,
+            DeletedBy = "Special:UserLogout",
             Reuse = IdReuse.Never,
             Renewal = Renewal.None,
-            Format = new(Serializer.MediaWiki, Serializer.Php) { Sections = ["data", "metadata"], Login = new("userId") },
+            Format = new(Serializer.MediaWiki, Serializer.Php) { Sections = ["data", "metadata"], Logins = [new("userId")] },
         },
         new("php", "PHP")
         {
@@ -96,6 +102,7 @@ internal static class FrameworkTable
             Lock = ("", "_LOCK"),
             CookieName = "PHPSESSID",
             Cookie = CookieForm.Plain,
+            DeletedBy = "session_destroy()",
             Reuse = IdReuse.UnlessChecked,
             NeedsForFinalLogouts = "with session.use_strict_mode = 1",
             Renewal = Renewal.Expire,
@@ -110,11 +117,14 @@ internal static class FrameworkTable
             OtherPrefixes = ["_session_id:"],
             CookieName = "_session_id",
             Cookie = CookieForm.Hashed,
+            DeletedBy = "reset_session or Devise's sign_out",
             Reuse = IdReuse.Never,
-            NeedsForFinalLogouts = "if the logout calls reset_session, as Devise does",
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.RailsCache) { Login = new("warden.user.user.key", "0.0") },
+            Format = new(Serializer.RailsCache)
+            {
+                Logins = [new("warden.user.user.key", "0.0"), new("warden.user.*", "0.0") { IsOfOtherUsers = true }],
+            },
         },
         new("spring", "Spring Session")
         {
@@ -123,13 +133,14 @@ internal static class FrameworkTable
             AfterOwnPrefix = ":sessions:",
             CookieName = "SESSION",
             Cookie = CookieForm.Base64,
+            DeletedBy = "invalidate()",
             Reuse = IdReuse.Never,
             NeedsForFinalLogouts = "with the default repository, because the indexed one deletes no session",
             Renewal = Renewal.SaveAndExpireAt,
             Format = new(Serializer.Java, Serializer.Json)
             {
                 FieldPrefix = "sessionAttr:",
-                Login = new("SPRING_SECURITY_CONTEXT", "authentication.principal.username", "authentication.principal"),
+                Logins = [new("SPRING_SECURITY_CONTEXT", "authentication.principal.username", "authentication.principal")],
             },
         },
         new("symfony", "Symfony")
@@ -138,10 +149,11 @@ internal static class FrameworkTable
             Id = s_idOfPhp,
             CookieName = "PHPSESSID",
             Cookie = CookieForm.Plain,
+            DeletedBy = "invalidate()",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.Php) { Sections = ["_sf2_attributes"], Login = new("_security_*", "*.0.id") },
+            Format = new(Serializer.Php) { Sections = ["_sf2_attributes"], Logins = [new("_security_*", "*.0.id")] },
         },
         new("flask", "Flask-Session")
         {
@@ -149,9 +161,10 @@ internal static class FrameworkTable
             Id = new(Base64Url, 43),
             CookieName = "session",
             Cookie = CookieForm.Signed,
+            DeletedBy = "session.clear() without a flash message",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
-            Format = new(Serializer.Pickle, Serializer.MessagePack, Serializer.Json) { Login = new("_user_id") },
+            Format = new(Serializer.Pickle, Serializer.MessagePack, Serializer.Json) { Logins = [new("_user_id")] },
         },
         new("rack", "Rack")
         {
@@ -160,11 +173,11 @@ internal static class FrameworkTable
             AfterOwnPrefix = ":2::",
             CookieName = "rack.session",
             Cookie = CookieForm.Hashed,
+            DeletedBy = "session.destroy",
             Reuse = IdReuse.Never,
-            NeedsForFinalLogouts = "if the logout calls session.destroy",
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.Marshal) { Login = new("warden.user.default.key") },
+            Format = new(Serializer.Marshal) { Logins = [new("warden.user.default.key")] },
         },
         new("scs", "scs for Go")
         {
@@ -172,8 +185,8 @@ internal static class FrameworkTable
             Id = new(Base64Url, 43),
             CookieName = "session",
             Cookie = CookieForm.Plain,
+            DeletedBy = "Destroy() or RenewToken()",
             Reuse = IdReuse.Never,
-            NeedsForFinalLogouts = "if the logout calls Destroy or RenewToken",
             Renewal = Renewal.None,
             Format = new(Serializer.Gob),
         },
@@ -183,6 +196,7 @@ internal static class FrameworkTable
             Id = new(Capitals + "234567", 52),
             CookieName = "session",
             Cookie = CookieForm.SecureCookie,
+            DeletedBy = "a negative MaxAge",
             Reuse = IdReuse.Always,
             NeedsForFinalLogouts =
                 "with sessions.final_logout_prefixes, and only if the application clears the ID of each new session",
@@ -192,6 +206,15 @@ internal static class FrameworkTable
     ];
 
     public static IReadOnlyList<Framework> All => s_rows;
+
+    /// <summary>For sessions whose framework is unknown.</summary>
+    public static SessionFormat AnyFormat { get; } =
+        new([.. s_rows.SelectMany(row => row.Format.Serializers).Distinct()])
+        {
+            HasPlainFields = true,
+            Sections = [.. s_rows.SelectMany(row => row.Format.Sections)],
+            Logins = [.. s_rows.SelectMany(row => row.Format.Logins)],
+        };
 
     /// <summary>Returns the framework whose default form a key has, or null.</summary>
     public static Framework? FindByDefaultKey(ReadOnlySpan<byte> key)
@@ -207,8 +230,8 @@ internal static class FrameworkTable
         return null;
     }
 
-    /// <summary>As <see cref="FindByDefaultKey"/>, but returns null for a key that a cache could have too.</summary>
-    /// <remarks>ASP.NET Core writes 16 random bytes as a GUID. The GUIDs of users and products have a version, 4 or 7.</remarks>
-    public static Framework? Recognize(ReadOnlySpan<byte> key) =>
-        s_guid.Fits(key) && Guid.Parse(key) is { Version: 4 or 7, Variant: >= 0x8 and <= 0xB } ? null : FindByDefaultKey(key);
+    /// <summary>Whether a key is only the GUID of a user or a product, which has version 4 or 7. ASP.NET Core writes 16 random bytes.</summary>
+    /// <remarks>One of its 32 sessions looks the same by chance. A sample can do without those.</remarks>
+    public static bool IsUsualGuid(ReadOnlySpan<byte> key) =>
+        s_guid.Fits(key) && Guid.Parse(key) is { Version: 4 or 7, Variant: >= 0x8 and <= 0xB };
 }

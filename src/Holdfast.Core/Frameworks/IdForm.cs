@@ -19,6 +19,8 @@ internal sealed class IdForm(string alphabet, int minLength, int maxLength)
 
     public int MinLength => minLength;
 
+    public int MaxLength => maxLength;
+
     /// <summary>What else must hold for an id.</summary>
     public Func<ReadOnlySpan<byte>, bool> Test { private get; init; } = static _ => true;
 

@@ -5,6 +5,9 @@ namespace Holdfast.Frameworks;
 /// <summary>How a framework's keys begin, up to the id.</summary>
 internal sealed class KeyForm
 {
+    /// <summary>A shorter id could be guessed, so such a key is something else.</summary>
+    private const int MinOwnIdBytes = 16;
+
     private readonly byte[] _constant;
     private readonly bool _hasSiteName;
 
@@ -24,6 +27,12 @@ internal sealed class KeyForm
 
     /// <summary>For a prefix that begins with a name of the site's choice. Its ids must all have one length.</summary>
     public static KeyForm AfterName(string usualName, string constant) => new(usualName, constant);
+
+    public bool MatchesWithAnyId(ReadOnlySpan<byte> name) =>
+        name.IndexOf(_constant) is var at
+        && (_hasSiteName ? at >= 0 : at == 0)
+        && name[(at + _constant.Length)..] is { Length: >= MinOwnIdBytes } id
+        && !id.Contains((byte)':');
 
     public bool Matches(ReadOnlySpan<byte> name, IdForm id) =>
         _hasSiteName

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Holdfast.Sessions;
 
 namespace Holdfast.Frameworks;
@@ -11,6 +12,8 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
     private readonly KeyForm[] _forms = prefix is null
         ? framework.Keys
         : [.. framework.PrefixesFor(prefix).Select(KeyForm.Exactly)];
+
+    private readonly byte[]? _start = prefix is null ? null : Encoding.UTF8.GetBytes(prefix);
 
     public Framework Framework => framework;
 
@@ -61,10 +64,20 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
         return null;
     }
 
+    /// <summary>Whether a key is a session of this item, or could be one with an id that the application makes itself.</summary>
+    public bool MayHave(SessionKey key) =>
+        Has(key)
+        || (
+            !framework.SharesPrefix
+            && IsIn(key)
+            && Array.Exists(_forms, form => form.MatchesWithAnyId(Databases.NameOf(key).Span))
+        );
+
     /// <summary>A sentence for the start.</summary>
     public string DescribeLogouts() =>
-        $"{framework.Title}{(database is null ? "" : $" in database {database}")}{(prefix is null ? "" : $" under {prefix}")}: "
-        + (framework.NeedsForFinalLogouts is { } need ? $"logouts are final only {need}" : "logouts are final");
+        $"{framework.Title}{(database is null ? "" : $" in database {database}")}{(prefix is null ? "" : $" with the prefix '{prefix}'")}: "
+        + (framework.DeletedBy is { } call ? $"logouts by {call} are final" : "logouts are final")
+        + (framework.NeedsForFinalLogouts is { } need ? $" only {need}" : "");
 
     public override string ToString() =>
         framework.Name + (prefix is null ? "" : $",prefix={prefix}") + (database is null ? "" : $",database={database}");
@@ -72,16 +85,18 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
     private static Framework? FindRow(string name) =>
         FrameworkTable.All.FirstOrDefault(row => row.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>An own prefix can also stand before the default one, as that of a Redis client does.</summary>
     private bool Has(in SessionKey key)
     {
+        var name = Databases.NameOf(key).Span;
+        var hasForm = _start is not null && name.StartsWith(_start) && framework.HasDefaultKey(name[_start.Length..]);
         foreach (var form in _forms)
         {
-            if (form.Matches(Databases.NameOf(key).Span, framework.Id))
-            {
-                return database is null || database == Databases.DatabaseOf(key.Utf8.Span);
-            }
+            hasForm = hasForm || form.Matches(name, framework.Id);
         }
 
-        return false;
+        return hasForm && IsIn(key);
     }
+
+    private bool IsIn(in SessionKey key) => database is null || database == Databases.DatabaseOf(key.Utf8.Span);
 }

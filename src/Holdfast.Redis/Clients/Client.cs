@@ -144,7 +144,7 @@ internal sealed class Client(
         Inbox.Dispose();
         login.LogOut();
         (WrittenTo, _hasWrittenSinceWait) = (null, false);
-        (Notes.CheckedKey, Notes.MissedKey) = (null, null);
+        (Notes.CheckedKey, Notes.LastRead) = (null, null);
         (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
     }
 

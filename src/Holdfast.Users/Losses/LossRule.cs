@@ -26,8 +26,9 @@ internal static class LossRule
     public static MassLoss? Largest(IEnumerable<MassLoss?> losses) =>
         losses.OfType<MassLoss>().MaxBy(loss => (loss.Pages, loss.Doubt is null, loss.Lost));
 
-    private static MassLoss? Find(Population users) =>
-        SeenLosses.Find(users) is var seen && seen is { Pages: true }
-            ? seen
-            : ShrunkTtl.Find(users) ?? Silence.FindAfterLostReads(users) ?? seen ?? Silence.FindOfOlderSessions(users);
+    private static MassLoss? Find(Population users)
+    {
+        MassLoss?[] seen = [SeenLosses.Find(users), ShrunkTtl.Find(users), Silence.FindAfterLostReads(users)];
+        return Array.Find(seen, loss => loss is { Pages: true }) ?? Largest(seen) ?? Silence.FindOfOlderSessions(users);
+    }
 }

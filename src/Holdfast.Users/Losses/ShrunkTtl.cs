@@ -33,11 +33,16 @@ internal static class ShrunkTtl
             return null;
         }
 
-        // The sessions with the old TTL only get their turn later, so none counts as kept.
         KeyRecord expiry = new(RecordKind.Expired, last.AtMs + last.Ms) { Seconds = (int)Math.Round(last.Ms / 1000.0) };
         Loss example = new(LossCause.ShortTtl, expiry.AtMs, expiry) { Client = last.Client };
-        return expired.Count < SessionSample.Several
-            ? null
-            : new(example, users.Sessions[0].Shape.Database, expired.Count, Kept: 0, first.AtMs);
+        var loss = users.Judge(example, expired.ConvertAll(one => one.Session), first.AtMs);
+
+        // Only a session that had a long TTL before shows that the TTL has shrunk.
+        return loss is null || expired.Exists(one => one.Session.HadLongTtl)
+            ? loss
+            : loss with
+            {
+                Doubt = "But only new sessions get that TTL, so they may be those of guests.",
+            };
     }
 }

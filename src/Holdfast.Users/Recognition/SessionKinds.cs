@@ -11,7 +11,12 @@ namespace Holdfast.Users.Recognition;
 internal sealed record KeyKind(string Basis, Framework? Framework, bool Pages, string? Suggestion = null)
 {
     public static KeyKind Guess { get; } =
-        new("likely", null, Pages: false, "If these are sessions, name them, as in --framework express,prefix=shop:.");
+        new(
+            "likely",
+            null,
+            Pages: false,
+            "If these are sessions, name them with --framework NAME,prefix=PREFIX, or in sessions.key_prefixes."
+        );
 }
 
 /// <summary>The keys of one database that have the same prefix, and random ids of the same length.</summary>
@@ -36,7 +41,8 @@ internal sealed class SessionKinds(SessionKeyOptions options)
     public KeyKind? Judge(in SessionKey key, bool slides, long nowMs)
     {
         var name = Databases.NameOf(key).Span;
-        if (_named.FindFramework(key) is { } named)
+        var mayBeCache = FrameworkTable.IsUsualGuid(name);
+        if (!mayBeCache && _named.FindFramework(key) is { } named)
         {
             return new("setting", named, Pages: true);
         }
@@ -47,7 +53,7 @@ internal sealed class SessionKinds(SessionKeyOptions options)
         }
 
         // If the operator has named frameworks, the default keys of another one may be those of a test site.
-        var (framework, hasNames) = (FrameworkTable.Recognize(name), options.Frameworks.Count > 0);
+        var (framework, hasNames) = (mayBeCache ? null : FrameworkTable.FindByDefaultKey(name), options.Frameworks.Count > 0);
         var suggestion = framework?.Suggestion;
         return _named.HasLists || (hasNames && LoginKeys.IsIndex(key)) ? new("setting", framework, Pages: true, suggestion)
             : framework is not null || LoginKeys.IsIndex(key) ? new("certain", framework, Pages: !hasNames, suggestion)

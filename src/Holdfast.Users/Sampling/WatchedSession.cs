@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Frameworks;
 using Holdfast.Sessions;
 using Holdfast.Users.Recognition;
 
@@ -98,7 +97,7 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
         if (use.GivesTtl)
         {
             // A framework that keeps the id makes the value smaller at a logout, and larger at the login after a miss.
-            EndedAtMs = kind.Framework?.Logout == LogoutKind.Empties && use.Size > 0 && use.Size < _size ? nowMs : EndedAtMs;
+            EndedAtMs = kind.Framework is { DeletedBy: null } && use.Size > 0 && use.Size < _size ? nowMs : EndedAtMs;
             LoginMs = use.Size > _size && _missedAtMs > (LoginMs ?? 0) && nowMs - _missedAtMs >= Spans.PageMs ? nowMs : LoginMs;
             (IsLive, LastUseMs, _expiresAtMs) = (true, nowMs, use.ExpiresAtMs);
             Ttl = Ttl is { Ms: > 0 } && nowMs - Ttl.AtMs < Spans.SameRequestMs ? Ttl : TtlFrom(client, nowMs);

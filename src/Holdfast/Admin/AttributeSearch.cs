@@ -16,7 +16,9 @@ internal sealed class AttributeSearch(SessionKeyOptions options, AttributeQuery 
     private readonly NamedKeys _named = new(options);
 
     /// <summary>Without a setting, the default keys of every framework are sessions.</summary>
-    private bool TakesDefaultKeys => options.Frameworks.Count == 0 && !_named.HasLists;
+    private readonly List<NamedFramework> _frameworks = options is { Frameworks: [], Prefixes: [], Databases: [] }
+        ? [.. FrameworkTable.All.Select(row => new NamedFramework(row))]
+        : [.. options.Frameworks];
 
     public static async Task<AttributeSearch> CreateAsync(SessionService service, EndRequest request, int[] databases)
     {
@@ -37,18 +39,9 @@ internal sealed class AttributeSearch(SessionKeyOptions options, AttributeQuery 
     private SessionFormat? FormatOf(SessionKey key)
     {
         var name = Databases.NameOf(key);
-        if (_named.FindFramework(key) is { } named)
-        {
-            return named.Format;
-        }
-
-        if (!takesAllKeys && !_named.IsListed(key))
-        {
-            return TakesDefaultKeys ? FrameworkTable.FindByDefaultKey(name.Span)?.Format : null;
-        }
-
-        return KeyNames.SaysLock(name.Span) || LoginKeys.IsSiteList(key)
-            ? null
-            : FrameworkTable.All.FirstOrDefault(row => row.HasKeyUnderAnyPrefix(name.Span))?.Format ?? SessionFormat.Any;
+        return KeyNames.SaysLock(name.Span) || LoginKeys.IsSiteList(key) ? null
+            : _frameworks.Find(named => named.MayHave(key)) is { } found ? found.Framework.Format
+            : !takesAllKeys && !_named.IsListed(key) ? null
+            : FrameworkTable.All.FirstOrDefault(row => row.HasKeyUnderAnyPrefix(name.Span))?.Format ?? FrameworkTable.AnyFormat;
     }
 }

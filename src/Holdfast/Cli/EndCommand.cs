@@ -172,7 +172,8 @@ internal static partial class EndCommand
             total.Unjudged == 0
                 ? null
                 : $"could not judge {Sessions(total.Unjudged)}, which may be this user's. Holdfast cannot read a session that is encrypted, "
-                    + "or that has another serializer. If the attribute is an object, name its member, as in --attribute user.email=VALUE. "
+                    + "or that has another serializer. For a member of an object, or the login of another guard or scope, give its whole name, "
+                    + "as in --attribute user.email=VALUE or --attribute 'login_admin_*=17'. "
                     + "For the logins of Holdfast.AspNetCore, use --user.",
             total.Matched > 0 ? null
             : request.Attribute is not null && total.Examined == 0

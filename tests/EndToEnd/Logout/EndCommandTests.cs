@@ -98,18 +98,19 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
             [
                 Listing,
                 ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
-                ("HOLDFAST__SESSIONS__FRAMEWORKS", "express,prefix=secret:"),
+                ("HOLDFAST__SESSIONS__FRAMEWORKS", "express,prefix=shop:"),
             ]
         );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await client.AskAsync("SET", $"sess:{0:x32}", """{"user":17}""");
         Assert.Contains("no key has the form of a session", await EndAsync(holdfast, 1, "--attribute", "user=17"));
+        await client.AskAsync("SET", "shop:an.id.that.the.site.makes", """{"user":17}""");
         string[] values = ["""{"user":17}""", """{"passport":{"user":"17"}}""", """{"user":170}""", "encrypted"];
-        await client.AskAsync(["MSET", .. values.SelectMany((value, index) => (string[])[$"secret:{index:x32}", value])]);
+        await client.AskAsync(["MSET", .. values.SelectMany((value, index) => (string[])[$"shop:{index:x32}", value])]);
 
         var output = await EndAsync(holdfast, 1, "--attribute", "user=17", "--yes");
 
-        Assert.Contains("ended 2 sessions among 5 keys, 4 of them", output);
+        Assert.Contains("ended 3 sessions among 6 keys, 5 of them", output);
         Assert.Contains("could not judge 1 session,", output);
         Assert.Equal(":3\r\n", await client.AskAsync("DBSIZE"));
         Assert.Contains(

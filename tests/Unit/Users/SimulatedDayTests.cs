@@ -133,7 +133,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     {
         // Among a few dozen events, one miss more or less decides. So a long run takes many sites.
         List<int?> delays = [];
-        foreach (var seed in SeedsOf(index, TestRun.Count(2, 16, AllSites)))
+        foreach (var seed in SeedsOf(index, TestRun.Count(5, 16, AllSites)))
         {
             using var site = await StartAsync(seed);
             var users = site.Users.Count;

@@ -1,5 +1,6 @@
 using Holdfast.Admin;
 using Holdfast.Configuration;
+using Holdfast.Observing;
 using Holdfast.Sessions;
 using Holdfast.Testing.Recordings;
 using Holdfast.Tests.Health;
@@ -60,6 +61,38 @@ public sealed class SiteFactsTests : IDisposable
         await PassAsync(10);
 
         Assert.Equal((cause, cause is null), (_watch.Read().Loss?.Cause, _watch.Read().Suspicion is not null));
+    }
+
+    [Fact]
+    public async Task A_cache_whose_keys_are_GUIDs_is_not_taken_for_the_sessions_of_ASPNET_Core()
+    {
+        _watch = StartInstance(TestService.Naming("aspnetcore"));
+        await RequestAsync(ServerOf("aspnetcore"), "login", "page");
+        foreach (var key in _cookies.Select(_ => SimulatedStorage.KeyOf(1, Recording.NewUuid(_random))))
+        {
+            _storage.Set(_storage.Connect(_watch), key, 1_200);
+            _storage.Get(_storage.Connect(_watch), key);
+            _storage.Set(_storage.Connect(_watch), key, 1_200, KeyWrite.Renew);
+        }
+
+        _storage.Flush(_watch, 1, "10.0.0.7");
+        await PassAsync(10);
+
+        Assert.Null(_watch.Read().Loss);
+    }
+
+    [Fact]
+    public async Task Guests_whose_sessions_are_short_from_their_start_are_only_a_suspicion()
+    {
+        var (members, guests) = (ServerOf("django"), ServerOf("django"));
+        await RequestAsync(members, "login", "page");
+        Array.Clear(_cookies);
+        guests.TtlSeconds = 60;
+
+        await RequestAsync(guests, "login", "page");
+        await PassAsync(60);
+
+        Assert.Equal((null, "short_ttl"), (_watch.Read().Loss?.Cause, _watch.Read().Suspicion?.Cause));
     }
 
     [Theory]

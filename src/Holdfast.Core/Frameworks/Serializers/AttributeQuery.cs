@@ -24,7 +24,7 @@ internal sealed record AttributeQuery(string Name, string Value)
 
     public Fit Judge(Item session, SessionFormat format)
     {
-        IdAttribute[] attributes = Name == User && format.Login is { } login ? [new(Name), login] : [new(Name)];
+        IdAttribute[] attributes = [new(Name), .. Name == User ? format.Logins : []];
         Walk walk = new();
         var fits =
             from attribute in attributes
@@ -44,8 +44,8 @@ internal sealed record AttributeQuery(string Name, string Value)
                 ? [found]
                 : attribute.IdPaths.DefaultIfEmpty("id").SelectMany(path => walk.Find(found, path));
         var ids = candidates.Where(item => item.Kind == ItemKind.Text).ToList();
-        return ids.Exists(id => id.Text == Value) ? Fit.Yes
-            : ids.Count > 0 || found.Kind == ItemKind.Null ? Fit.No
+        return ids.Exists(id => id.Text == Value) ? (attribute.IsOfOtherUsers ? Fit.Unknown : Fit.Yes)
+            : ids.Count > 0 || attribute.IsOfOtherUsers || found.Kind == ItemKind.Null ? Fit.No
             : Fit.Unknown;
     }
 
@@ -85,9 +85,9 @@ internal sealed record AttributeQuery(string Name, string Value)
         /// <summary>Returns null unless a path begins with a name. The name itself may have dots.</summary>
         private static string? RestAfter(string name, string path)
         {
-            var firstEnd = path.IndexOf('.', StringComparison.Ordinal) is >= 0 and var dot ? dot : path.Length;
+            var star = path.IndexOf('*', StringComparison.Ordinal);
             var length =
-                path.AsSpan(0, firstEnd) is [.. var start, '*'] && name.AsSpan().StartsWith(start) ? firstEnd
+                star >= 0 && name.AsSpan().StartsWith(path.AsSpan(0, star)) ? star + 1
                 : path.StartsWith(name, StringComparison.Ordinal) ? name.Length
                 : -1;
             return length == path.Length ? ""

@@ -1,4 +1,5 @@
 using Holdfast.Sessions;
+using Holdfast.Telemetry.Prefixes;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions.Logouts;
@@ -123,7 +124,7 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
             foreach (var write in slot.Found is null || slot.IsRemoved ? [] : slot.Writes)
             {
                 var verdict = Judge(write, slot.Found!.Value);
-                if (verdict == Verdict.Drop)
+                if (verdict == Verdict.Drop && !(slot.IsFinal && await IsOfGuestAsync(write)))
                 {
                     write.DroppedBy = slot.Found.Value.Kind;
                 }
@@ -168,5 +169,18 @@ internal abstract class Commit(SessionService service, Runner runner, KeySlot[] 
         }
 
         return changes;
+    }
+
+    /// <summary>Call this after a final tombstone was found. Only a store that writes it together with the delete can tell.</summary>
+    private async ValueTask<bool> IsOfGuestAsync(KeySlot save)
+    {
+        if (!service.Tombstones.AreAtomic || service.Tombstones.Final.FindReadOfGuest(save) is not { } checksum)
+        {
+            return false;
+        }
+
+        var read = await runner.Calls.ReadManyAsync([save.Key], static (_, _) => true);
+        using var stored = read.Entries[0]?.Value;
+        return stored is not null && Checksum.Of(stored.ToMemory().Span) == checksum;
     }
 }

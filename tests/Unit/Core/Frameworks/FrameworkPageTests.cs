@@ -40,7 +40,7 @@ public sealed class FrameworkPageTests
                 text
             );
             Assert.Contains(
-                row.NeedsForFinalLogouts ?? "",
+                row.NeedsForFinalLogouts ?? row.DeletedBy!,
                 Regex.Replace(text, @"`|\[|\]\([^)]*\)", ""),
                 StringComparison.Ordinal
             );
@@ -83,12 +83,17 @@ public sealed class FrameworkPageTests
             ("default keys, before the id", row =>
                 Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))
             ),
+            ("length of the id", row =>
+                row.Id.MinLength == row.Id.MaxLength ? $"{row.Id.MinLength}" : $"{row.Id.MinLength} to {row.Id.MaxLength}"
+            ),
             ("with `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
             ("cookie", row => $"`{row.CookieName}`: {row.Cookie.Description}")
         )
         + Table(
             "Logouts",
-            ("a logout", row => row.Logout == LogoutKind.Deletes ? "deletes the session" : "saves an empty session"),
+            ("the logout that deletes the session", row =>
+                row.DeletedBy is { } call ? AsCode(call) : "none: it saves an empty session"
+            ),
             ("uses the id again", row => row.Reuse switch
                 {
                     IdReuse.Never => "no",
@@ -96,9 +101,7 @@ public sealed class FrameworkPageTests
                     IdReuse.UnlessChecked => "by default",
                     _ => "yes",
                 }),
-            ("logouts are final", row =>
-                row.NeedsForFinalLogouts is { } need ? $"only {Regex.Replace(need, @"\w+[._][\w.]*\w( = 1)?", "`$0`")}" : "yes"
-            )
+            ("it is final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")
         )
         + Table("Stored sessions", ("a page renews it with", row => row.Renewal switch
                 {
@@ -106,7 +109,9 @@ public sealed class FrameworkPageTests
                     Renewal.Expire => "`EXPIRE`",
                     Renewal.Save => "a save",
                     _ => "a save and `PEXPIREAT`",
-                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("`user` also means", row => row.Format.Login is { } login ? $"`{login.Name}`" : "–"));
+                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("`user` also means", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
+
+    private static string AsCode(string words) => Regex.Replace(words, @"\w+[._(][^ ,]*( = 1)?", "`$0`");
 
     private static string Join(IEnumerable<string> items) => string.Join(", ", items);
 

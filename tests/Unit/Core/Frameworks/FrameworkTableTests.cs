@@ -32,7 +32,7 @@ public sealed class FrameworkTableTests
 
         Assert.Same(row, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key)));
         Assert.Equal(row.Renewal, renewal);
-        Assert.Equal(row.Logout == LogoutKind.Deletes, Has(CommandsOf(Situation.User, "logout"), "DEL", "UNLINK"));
+        Assert.Equal(row.DeletedBy is not null, Has(CommandsOf(Situation.User, "logout"), "DEL", "UNLINK"));
         Assert.Equal(row.DeletesRejectedSessions, Has(CommandsOf(Situation.OtherSecret, "page"), "DEL"));
         Assert.Equal(row.Reuse is IdReuse.Always or IdReuse.UnlessChecked, loginKeepsId);
         Assert.Equal(row.Reuse is IdReuse.ForGuests, guestKeepsId && !loginKeepsId);
@@ -66,9 +66,8 @@ public sealed class FrameworkTableTests
     [InlineData("sess:limiter", null)]
     [InlineData("product:0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", null)]
     [InlineData("0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", "aspnetcore")]
-    [InlineData(Uuid, null)]
     public void Only_the_default_form_of_a_framework_is_recognized(string key, string? framework) =>
-        Assert.Equal(framework, FrameworkTable.Recognize(Encoding.UTF8.GetBytes(key))?.Name);
+        Assert.Equal(framework, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key))?.Name);
 
     [Fact]
     public void A_framework_whose_logouts_cannot_always_be_final_says_what_they_need() =>

@@ -24,7 +24,10 @@ public sealed class NamedFrameworkTests
         0,
         true
     )]
+    [InlineData("express", "sess:" + Id + Id + Id, 0, true)]
     [InlineData("laravel", "laravel_database_" + Id, 0, true)]
+    [InlineData("laravel,prefix=shop_", "shop_laravel_cache_:" + Id, 0, true)]
+    [InlineData("laravel,prefix=shop_", "blog_laravel_cache_:" + Id, 0, false)]
     [InlineData("laravel", "laravel_database_5c785c036466adea360111aa28563bfd556b5fba", 0, false)]
     [InlineData("aspnetcore", "0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", 0, false)]
     [InlineData("gorilla", "session_AAAAAAAAAAAAAAAAAAAAAAAAAA234567BBBBBBBBBBBBBBBBBBBB", 0, false)]
@@ -57,6 +60,16 @@ public sealed class NamedFrameworkTests
         Assert.Equal(!isFinal, (await server.ReadStatusAsync()).Contains("session.use_strict_mode", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_tool_that_deletes_a_session_of_PHP_causes_no_warning()
+    {
+        await using var server = await EmbeddedServer.StartAsync(TestService.Naming("php"));
+
+        await PageAsync(server, Php, "SET K in; DEL K");
+
+        Assert.DoesNotContain("session.use_strict_mode", await server.ReadStatusAsync(), StringComparison.Ordinal);
+    }
+
     /// <summary>The response of the slow page gives the browser the old id again, and the login form keeps its token under that id.</summary>
     [Fact]
     public async Task Laravel_saves_a_guest_under_the_old_id_but_no_slow_page_does()
@@ -69,9 +82,10 @@ public sealed class NamedFrameworkTests
         await PageAsync(server, Key, "GET K; DEL K");
 
         await PageAsync(server, Key, "GET K; SETEX K 7200 token");
+        await PageAsync(server, Key, "GET K; SETEX K 7200 step2");
         await slow.AskAsync("SETEX", Key, "7200", "user");
 
-        Assert.Equal("$5\r\ntoken", await PageAsync(server, Key, "GET K"));
+        Assert.Equal("$5\r\nstep2", await PageAsync(server, Key, "GET K"));
     }
 
     /// <summary>Returns the last reply.</summary>

@@ -22,6 +22,14 @@ public sealed class AttributeQueryTests
     public void A_session_of_a_real_serializer_gets_its_answer(string name) =>
         Assert.Equal(Enum.Parse<Fit>(s_samples[name][3]), Judge(s_samples[name], Convert.FromBase64String(s_samples[name][4])));
 
+    [Fact]
+    public void Without_its_framework_a_session_of_the_user_is_found_or_counted() =>
+        Assert.All(s_samples.Values.Where(sample => sample is [_, _, _, "Yes", _]), sample =>
+        {
+            var session = FrameworkTable.AnyFormat.Read(Convert.FromBase64String(sample[4]));
+            Assert.NotEqual(Fit.No, AttributeQuery.Parse(sample[2])!.Judge(session, FrameworkTable.AnyFormat));
+        });
+
     /// <summary>The default format of PHP has no end mark, so a cut between two attributes leaves a valid session.</summary>
     [Fact]
     public void A_session_that_is_cut_short_is_never_passed_over() =>
@@ -47,7 +55,9 @@ public sealed class AttributeQueryTests
                 }
 
                 answers.Add(Judge(sample, value));
-                answers.Add(new AttributeQuery("user", "17").Judge(SessionFormat.Any.Read(value), SessionFormat.Any));
+                answers.Add(
+                    new AttributeQuery("user", "17").Judge(FrameworkTable.AnyFormat.Read(value), FrameworkTable.AnyFormat)
+                );
             }
         }
 
@@ -103,9 +113,9 @@ public sealed class AttributeQueryTests
     [InlineData("data", "{\"user\":17}", nameof(Fit.Unknown))]
     public void The_fields_of_an_unknown_hash_are_its_attributes(string field, string value, string answer)
     {
-        var session = SessionFormat.Any.Read([(Encoding.UTF8.GetBytes(field), Encoding.UTF8.GetBytes(value))]);
+        var session = FrameworkTable.AnyFormat.Read([(Encoding.UTF8.GetBytes(field), Encoding.UTF8.GetBytes(value))]);
 
-        Assert.Equal(answer, $"{new AttributeQuery("user", "17").Judge(session, SessionFormat.Any)}");
+        Assert.Equal(answer, $"{new AttributeQuery("user", "17").Judge(session, FrameworkTable.AnyFormat)}");
     }
 
     private static Fit Judge(string[] sample, byte[] value)
