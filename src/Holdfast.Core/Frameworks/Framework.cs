@@ -83,7 +83,7 @@ internal sealed class Framework(string name, string title)
     /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
     public bool AllowsFinalLogouts => DeletedBy is not null && Reuse != IdReuse.Always;
 
-    /// <summary>What the status says if it sees this framework's keys, and no setting names it.</summary>
+    /// <summary>The advice in the status for a site that has these keys, and has not named the framework.</summary>
     public string Suggestion =>
         field ??=
             $"These are the keys of {title}. Name it with --framework {name}, or with 'sessions.frameworks: [{name}]'"

@@ -3,7 +3,7 @@ using Holdfast.Observing;
 
 namespace Holdfast.Admin;
 
-/// <summary>Tells the operator when <c>sessions.frameworks</c> does not do what it promises.</summary>
+/// <summary>Warns the operator if the named frameworks do not fit the keys in use, or if a logout could not be final.</summary>
 internal static class FrameworkFindings
 {
     /// <param name="notFinal">A named framework whose recent logout could not be final; null for none.</param>

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Frameworks;
 
-/// <summary>The manual says of each framework what its row says.</summary>
+/// <summary>Compares the manual with the table of frameworks.</summary>
 public sealed class FrameworkPageTests
 {
     private const string Marker =
