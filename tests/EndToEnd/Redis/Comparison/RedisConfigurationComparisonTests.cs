@@ -147,6 +147,17 @@ public sealed class RedisConfigurationComparisonTests
             return "the password is another one";
         }
 
+        // With 'user default off', no password works. The only other user of a generated configuration then asks for the settings.
+        if (!isOpen && options.Redis.Password is null)
+        {
+            if (await redis.AskAsync("AUTH", "default", GeneratedRedisConfiguration.Secret) == "+OK\r\n")
+            {
+                return "only Redis has a default user";
+            }
+
+            await redis.AskAsync("AUTH", "DEFAULT", GeneratedRedisConfiguration.Secret);
+        }
+
         HoldfastOptions usual = new();
         var folder = await ForeignProgram.RunAsync(options.Storage.Embedded.Path, "pwd", "-P");
         (string Name, string Value)[] settings =
