@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Postgres;
@@ -97,7 +99,7 @@ public sealed class WhyCommandTests : IDisposable
         var (backup, data) = (_folder.Combine("backup"), _folder.Combine("restored"));
         await using (var before = await StartEmbeddedAsync())
         {
-            await SendAsync(before, [.. Enumerable.Range(0, 50).Select(user => $"SET @{user} v EX 7200")]);
+            await SendAsync(before, [.. Enumerable.Range(0, 50).Select(user => $"SET {KeyOf(user)} v EX 7200")]);
             await Testing.HoldfastProcess.RunAsync(
                 _folder.Path,
                 ["backup", backup, "--config", before.Configuration],
@@ -107,12 +109,15 @@ public sealed class WhyCommandTests : IDisposable
 
         Assert.Equal(0, (await Testing.HoldfastProcess.RunAsync(_folder.Path, ["restore", backup, "--data", data])).ExitCode);
         await using var holdfast = await HoldfastProcess.StartAsync(data, environment: s_redis);
-        await SendAsync(holdfast, [.. Enumerable.Range(0, 100).Select(user => $"GET @{user}")]);
+        await SendAsync(holdfast, [.. Enumerable.Range(0, 100).Select(user => $"GET {KeyOf(user)}")]);
 
         await Eventually.TrueAsync(
             () => holdfast.Output.Contains("lost writes in a restore", StringComparison.Ordinal),
             "the alarm"
         );
+
+        // Only keys that are named, or that have a framework's default form, can page. These are those of Express.
+        static string KeyOf(int user) => $"sess:{Base64Url.EncodeToString(SHA256.HashData([(byte)user]).AsSpan(0, 24))}";
     }
 
     [Fact]
