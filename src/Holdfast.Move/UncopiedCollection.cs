@@ -3,7 +3,7 @@ using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
 namespace Holdfast.Move;

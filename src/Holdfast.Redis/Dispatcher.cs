@@ -23,18 +23,22 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
     public SharedBatches Shared { get; } = new(server.Sessions);
 
     /// <summary>Admits, queues or refuses a command. It throws nothing.</summary>
-    public PendingCommand Begin(Call call)
+    public void Begin(PendingCommand command)
     {
-        PendingCommand command = new(call, time.GetTimestamp(), CommandTracing.Begin(call.Command));
-        call.Client.NoteCommand(call.Command?.Name, call.Command?.Subcommands?.NameIn(call.Arguments), command.Started);
-        call.Client.UsesSubscriptions |= call.Command?.Has(Traits.Subscribes) is true;
+        command.Start(time.GetTimestamp(), CommandTracing.Begin(command.Command));
+        command.Client.NoteCommand(
+            command.Command?.Name,
+            command.Command?.Subcommands?.NameIn(command.Arguments),
+            command.Started
+        );
+        command.Client.UsesSubscriptions |= command.Command?.Has(Traits.Subscribes) is true;
         try
         {
-            command.Operation = Admission.CheckFromClient(call);
-            command.IsAdmitted = call.Client.Pending.Queued is null || call.Command!.Has(Traits.NeverQueued);
+            command.Operation = Admission.CheckFromClient(command);
+            command.IsAdmitted = command.Client.Pending.Queued is null || command.Command!.Has(Traits.NeverQueued);
             if (!command.IsAdmitted)
             {
-                call.Client.Pending.Queue(call.Arguments);
+                command.Client.Pending.Queue(command.Arguments);
                 (command.Reply, command.IsFinished) = (s_queued, true);
             }
         }
@@ -42,27 +46,25 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         {
             command.Fail(failure);
         }
-
-        return command;
     }
 
     /// <summary>Counts a finished command, and returns its reply.</summary>
     public Reply End(PendingCommand command)
     {
-        var (call, client, operation) = (command.Call, command.Call.Client, command.Operation);
+        var (client, operation) = (command.Client, command.Operation);
         var (outcome, reply) = command.Failure is { } failure ? Fail(command, failure) : (OutcomeOf(command), command.Reply);
         if (command.Failure is null)
         {
             metrics.CountLookups(command.Effect, operation);
-            if (call.KeyCount > 0 && client.Login.Credential is not null)
+            if (command.KeyCount > 0 && client.Login.Credential is not null)
             {
                 server.Sessions.Users.NoteServed(client.Address);
             }
 
-            NotePage(call, reply);
+            NotePage(command, reply);
             if (reply.Kind == ReplyKind.Integer)
             {
-                NoteLogins(call, reply.Number);
+                NoteLogins(command, reply.Number);
             }
         }
 
@@ -79,13 +81,13 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         }
 
         var ended = time.GetTimestamp();
-        var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(call.ArrivedAt, ended));
-        if (command.IsAdmitted && (hasFailed || took + call.Uncertainty >= Trouble.SlowFrom))
+        var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(command.Arrival.Latest, ended));
+        if (command.IsAdmitted && (hasFailed || took + command.Arrival.Uncertainty >= Trouble.SlowFrom))
         {
-            NoteTrouble(call, operation, hasFailed, took);
+            NoteTrouble(command, operation, hasFailed, took);
         }
 
-        if (client.Pending.Queued is not null && command.IsAdmitted && call.Command!.Has(Traits.EndsTransaction))
+        if (client.Pending.Queued is not null && command.IsAdmitted && command.Command!.Has(Traits.EndsTransaction))
         {
             client.Pending.Clear();
         }
@@ -93,13 +95,13 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         // What a queue or a script did counts as one request. A command that was refused before it reached the store counts as none of its kind.
         var done = command.Effect.Done;
         Count(
-            call.Command,
+            command.Command,
             done == Operation.None || operation == Operation.None ? done : operation,
             outcome,
             time.GetElapsedTime(command.Started, ended),
             command.HasWaited
         );
-        CountErrors(call, reply);
+        CountErrors(command, reply);
         CommandTracing.End(command.Span, outcome);
         return reply;
     }
@@ -142,14 +144,14 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
 
     private (Outcome Outcome, Reply Reply) Fail(PendingCommand command, Exception failure)
     {
-        var (call, client) = (command.Call, command.Call.Client);
+        var client = command.Client;
 
         // A GUI lists keys again and again, and hurts nobody. An application has also written.
-        var isBrowsing = call.Command?.Operation == Operation.List && client.WrittenTo is null;
+        var isBrowsing = command.Command?.Operation == Operation.List && client.WrittenTo is null;
         var (outcome, reply) = Fail(client, failure, isBrowsing);
 
         // A health check sends PING without a password.
-        if (outcome == Outcome.NotLoggedIn && call.Command?.Operation is not (null or Operation.None))
+        if (outcome == Outcome.NotLoggedIn && command.Command?.Operation is not (null or Operation.None))
         {
             server.Sessions.Users.NoteRefused(client.Address);
         }
@@ -157,14 +159,14 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         client.Database = command.Database;
         if (client.Pending.Queued is null)
         {
-            client.Database = RefusedSelect.DatabaseAfter(call.Arguments, client.Database);
-            if (UnreadErrors.MustClose(call.Arguments, failure))
+            client.Database = RefusedSelect.DatabaseAfter(command.Arguments, client.Database);
+            if (UnreadErrors.MustClose(command.Arguments, failure))
             {
                 client.Connection.Close();
             }
         }
 
-        return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(call, reply));
+        return (outcome, command.IsAdmitted ? reply : TransactionCommands.NoteRefused(command, reply));
     }
 
     private (Outcome Outcome, Reply Reply) Fail(Client client, Exception failure, bool isBrowsing = false)
@@ -193,7 +195,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         {
             Trouble trouble = new(
                 hasFailed,
-                isSlow ? took : took + call.Uncertainty,
+                isSlow ? took : took + call.Arrival.Uncertainty,
                 isLost && operation.HasFlag(Operation.Read),
                 isProxied
             );

@@ -10,7 +10,7 @@ using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Threading;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Redis;
 
@@ -26,7 +26,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     private readonly Departure _departure;
 
     /// <summary>An admitted command that the loop will offer again.</summary>
-    private Call? _next;
+    private PendingCommand? _next;
 
     private RedisConnection(Dispatcher dispatcher, AccessControl? access, ClientConnection connection)
     {
@@ -93,12 +93,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
         if (_next is null && Client.Dialect.Admits(arguments, ref arrival))
         {
             var (command, isHidden) = _dispatcher.Server.Names.Resolve(arguments, isFromProxy: FailsOver);
-            _next = new(command, Client, _dispatcher.Server)
-            {
-                ArrivedAt = arrival.Latest,
-                Uncertainty = arrival.Uncertainty,
-                IsHidden = isHidden,
-            };
+            _next = new(command, Client, _dispatcher.Server) { Arrival = arrival, IsHidden = isHidden };
         }
 
         if (_next is not null && !_pipeline.MustRunBefore(_next))
@@ -167,7 +162,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     {
         foreach (var command in handshake.ToCommands())
         {
-            _pipeline.Add(new(command, Client, _dispatcher.Server) { ArrivedAt = _sessions.Time.GetTimestamp() });
+            _pipeline.Add(new(command, Client, _dispatcher.Server) { Arrival = new(_sessions.Time.GetTimestamp()) });
             while (!_pipeline.IsIdle)
             {
                 await _pipeline.RunNextAsync();

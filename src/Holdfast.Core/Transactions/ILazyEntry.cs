@@ -1,4 +1,4 @@
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;

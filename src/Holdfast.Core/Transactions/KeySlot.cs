@@ -2,118 +2,103 @@ using System.Buffers;
 using Holdfast.Observing;
 using Holdfast.Pages;
 using Holdfast.Sessions;
+using Holdfast.Threading;
+using Holdfast.Transactions.Logouts;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
 
 /// <summary>One key in a transaction: the entry as read, and the planned change.</summary>
-internal sealed class KeySlot(SessionKey key)
+/// <remarks>A transaction uses its first slot again, because most transactions have one key. So <see cref="Reset"/> must cover each member.</remarks>
+internal sealed class KeySlot
 {
     /// <summary>Whether the value of the basis has not been given back to the store.</summary>
     private bool _holdsValue;
 
     /// <summary>The number of the last command that has used it.</summary>
-    private int _lastCommand = -1;
+    private int _lastCommand;
 
-    public SessionKey Key => key;
+    /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
+    private ReadOnlySequence<byte> _body;
+
+    public KeySlot(SessionKey key) => Reset(key);
+
+    public SessionKey Key { get; private set; }
+
+    /// <summary>An array with only this slot. The usual commit needs no other.</summary>
+    public KeySlot[] Alone => field ??= [this];
+
+    /// <summary>True if the store may still use the slot after its request has ended. It then serves no other key.</summary>
+    public bool IsPinned { get; private set; }
 
     /// <summary>The client of the last command that has named it. A batch can have commands of several.</summary>
-    public IRequester Requester { get; set; } = null!;
+    public IRequester Requester { get; private set; } = null!;
 
-    /// <summary>How many commands have used it. A script or a queue of commands is one.</summary>
-    public int Requests { get; set; }
+    public KeyUsage Usage { get; private set; }
 
-    /// <summary>Whether the value of the basis stays with the caller, who keeps it until the work has ended.</summary>
-    public bool IsBorrowed { get; private set; }
+    // What was read
 
     /// <summary>Whether the store was asked.</summary>
     public bool IsRead { get; private set; }
 
-    /// <summary>Whether a command has asked for the stored entry, and not only read it in order to write or delete.</summary>
-    public bool IsLookedUp { get; set; }
-
-    /// <summary>How many such commands have found nothing.</summary>
-    public int Misses { get; set; }
+    /// <summary>Whether the value of the basis stays with the caller, who keeps it until the work has ended.</summary>
+    public bool IsBorrowed { get; private set; }
 
     /// <summary>What the store had; null for nothing.</summary>
     public Entry? Basis { get; private set; }
 
     /// <inheritdoc cref="EntryResult.Expired"/>
-    public ExpiredEntry? Expired { get; set; }
-
-    /// <summary>The command that has deleted its entry; null for none, and for a flush.</summary>
-    public Deletion? DeletedBy { get; set; }
-
-    /// <summary>For a key that was replaced without a read: whether a count has found it in the store. Null before the first count.</summary>
-    public bool? IsStored { get; set; }
+    public ExpiredEntry? Expired { get; private set; }
 
     /// <summary>The commit demands that this much of the basis still holds.</summary>
-    public Dependency Dependency { get; set; }
+    public Dependency Dependency { get; private set; }
 
     /// <summary>What a later command is going to read.</summary>
     public Reads Expected { get; set; }
 
+    /// <summary>For a key that was replaced without a read: whether a count has found it in the store. Null before the first count.</summary>
+    public bool? IsStored { get; set; }
+
+    // What changes
+
+    public ChangeKind Change { get; private set; }
+
     /// <summary>The value after the commands so far. Null for a missing key, and for one whose value was not read.</summary>
-    public EntryValue? Value { get; set; }
+    public EntryValue? Value { get; private set; }
+
+    /// <inheritdoc cref="_body"/>
+    public ref readonly ReadOnlySequence<byte> Body => ref _body;
 
     /// <summary>What the commit puts for a value that lies in pages; otherwise null.</summary>
-    public PagedPut? Paged { get; set; }
-
-    /// <summary>The expiry after the commands so far; 0 for never.</summary>
-    public long ExpiresAtMs { get; set; }
-
-    /// <summary>Whether the last renewal has named a time, and not a TTL.</summary>
-    public bool IsExpiryAbsolute { get; set; }
-
-    /// <summary>Whether its last command has only asked for a TTL, which <see cref="SlackRenewals"/> may lengthen.</summary>
-    public bool AllowsSlack { get; set; }
-
-    /// <summary>Whether a command of this transaction has named <see cref="ExpiresAtMs"/> as a TTL.</summary>
-    public bool HasNamedTtl { get; set; }
-
-    /// <summary>The entry of another key whose expiry this key has taken over, if that expiry may include slack.</summary>
-    public Entry? CopiedSlack { get; set; }
-
-    /// <summary>The stored entry from which the key has its expiry, if that expiry may include slack.</summary>
-    public Entry? SlackOrigin => CopiedSlack ?? (Basis is { Slack: not SlackState.None } ? Basis : null);
-
-    /// <inheritdoc cref="Sessions.Change.Slack"/>
-    public SlackState Slack { get; set; }
-
-    /// <inheritdoc cref="Sessions.Change.GrantedTtlSeconds"/>
-    public int GrantedTtlSeconds { get; set; }
-
-    public ChangeKind Change { get; set; } = ChangeKind.Check;
+    public PagedPut? Paged { get; private set; }
 
     /// <summary>The size of the value that is put, as the budget has counted it.</summary>
-    public long WrittenBytes { get; set; }
+    public long WrittenBytes { get; private set; }
+
+    /// <summary>The expiry after the commands so far; 0 for never.</summary>
+    public long ExpiresAtMs { get; private set; }
+
+    public ExpiryTerms Terms { get; private set; }
+
+    /// <summary>The command that has deleted its entry; null for none, and for a delete that needs no history.</summary>
+    public Deletion? DeletedBy { get; private set; }
 
     /// <summary>Whether a command has deleted the key, although it seemed missing.</summary>
-    public bool StaysMissing { get; set; }
+    public bool StaysMissing { get; private set; }
 
     /// <summary>Whether its last delete has moved the value to another key.</summary>
-    public bool IsRenamed { get; set; }
+    public bool IsRenamed { get; private set; }
 
-    /// <summary>All that the commands so far have asked.</summary>
-    public Intent Intent { get; set; }
+    public KeyOrder Order { get; private set; }
 
-    /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
-    public ReadOnlySequence<byte> Body { get; set; }
-
-    /// <summary>The timestamp at which the first save since the key's last logout reached Holdfast. Without one, that of the logout or first write.</summary>
-    public long ArrivedAt { get; set; } = long.MaxValue;
-
-    /// <summary>How much earlier than <see cref="ArrivedAt"/> the save or logout may have arrived, because it has waited through a pause.</summary>
-    public TimeSpan Uncertainty { get; set; }
-
-    /// <summary>The tombstone that its logout leaves; null for none.</summary>
-    public TombstoneKind? Leaves { get; set; }
-
-    /// <summary>The tombstone that has dropped its write; null for none.</summary>
+    /// <summary>The tombstone that has dropped its write; null for none. The commit finds that out.</summary>
     public TombstoneKind? DroppedBy { get; set; }
 
+    /// <summary>The stored entry from which the key has its expiry, if that expiry may include slack.</summary>
+    public Entry? SlackOrigin => Terms.CopiedFrom ?? (Basis is { Slack: not SlackState.None } ? Basis : null);
+
     /// <summary>Whether the key is logged out, and not written again.</summary>
-    public bool IsLogout => Change != ChangeKind.Put && (Intent & Intent.LogOut) != 0;
+    public bool IsLogout => Change != ChangeKind.Put && Order.Has(Intent.LogOut);
 
     public bool Deletes => Change == ChangeKind.Delete || StaysMissing;
 
@@ -121,7 +106,7 @@ internal sealed class KeySlot(SessionKey key)
     public bool Stores => Change is ChangeKind.Put or ChangeKind.Renew && DroppedBy is null;
 
     /// <summary>Whether it stores a collection that has only lost items.</summary>
-    public bool OnlyShrinks => Change == ChangeKind.Put && (Intent & ~Intent.Look) == Intent.Remove;
+    public bool OnlyShrinks => Change == ChangeKind.Put && (Order.Intent & ~Intent.Look) == Intent.Remove;
 
     /// <summary>Whether the store edits the key's own value in place. It then keeps the expiry itself.</summary>
     public bool IsInPlace => Value?.Edited is { } edited && edited == Basis?.Value;
@@ -144,76 +129,61 @@ internal sealed class KeySlot(SessionKey key)
             Dependency.Expiry => Basis is null ? Condition.Absent : Condition.Unchanged,
         };
 
+    /// <summary>Makes this the slot of a key that no command has used yet. Call <see cref="ReleaseValue"/> first.</summary>
+    public void Reset(SessionKey key)
+    {
+        Invariant.Check(!_holdsValue && !IsPinned);
+        (Key, Requester, Usage, _lastCommand) = (key, null!, default, -1);
+        (IsRead, IsBorrowed, Basis, Expired) = (false, false, null, null);
+        (Dependency, Expected, IsStored) = (Dependency.None, Reads.Nothing, null);
+        (Change, Value, _body, Paged, WrittenBytes) = (ChangeKind.Check, null, default, null, 0);
+        (ExpiresAtMs, Terms, Order, DroppedBy) = (0, default, KeyOrder.Untouched, null);
+        (DeletedBy, StaysMissing, IsRenamed) = (null, false, false);
+    }
+
+    public void Pin() => IsPinned = true;
+
+    /// <param name="command">The number of the command within its transaction; null if no further request is to be counted.</param>
+    public void NoteUseBy(IRequester requester, int? command)
+    {
+        Requester = requester;
+        if (command is { } number && number != _lastCommand)
+        {
+            (Usage, _lastCommand) = (Usage with { Requests = Usage.Requests + 1 }, number);
+        }
+    }
+
+    /// <summary>A command has asked for the entry. It has got the stored one, unless the transaction has changed the key.</summary>
+    public void NoteLookup(bool seesStore) =>
+        Usage = new(
+            Usage.Requests,
+            Usage.IsLookedUp || (seesStore && Change == ChangeKind.Check),
+            Usage.Misses + (Exists ? 0 : 1)
+        );
+
     /// <summary>Whether the store must be asked for this.</summary>
     public bool Lacks(Reads reads) =>
         Change == ChangeKind.Check
         && reads != Reads.Nothing
         && (!IsRead || (reads == Reads.Values && Basis is not null && Value is null));
 
-    /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that an edit in place keeps.</summary>
-    public void DependOn(Dependency dependency) =>
-        Dependency =
-            dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsInPlace) ? dependency : Dependency;
-
-    /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
-    public bool HoldsFor(Entry? entry) =>
-        Dependency == Dependency.None
-        || new Change(ChangeKind.Check, key, Condition) { Basis = Basis ?? default }
-            .Judge(entry)
-            .Status == StoreStatus.Ok;
-
     /// <summary>Takes what the store has answered. Returns whether that differs from an earlier answer, or is the first.</summary>
-    /// <param name="keepsValue">False to give the value back at once.</param>
-    public bool Take(Entry? entry, bool keepsValue, Transaction transaction)
+    public bool Take(Entry? entry, ExpiredEntry? expired)
     {
         var isNew = !IsRead || (entry?.Version, entry?.EndsAtMs) != (Basis?.Version, Basis?.EndsAtMs);
-        (IsRead, Basis, ExpiresAtMs, _holdsValue) = (true, entry, entry?.EndsAtMs ?? 0, entry is not null);
-        if (entry is { } found && keepsValue && found.Value != BytesValue.Omitted)
-        {
-            Value = transaction.Decode(key, found);
-        }
-        else
-        {
-            ReleaseValue();
-        }
-
+        (IsRead, Basis, Expired, ExpiresAtMs, _holdsValue) = (true, entry, expired, entry?.EndsAtMs ?? 0, entry is not null);
         return isNew;
     }
 
     /// <summary>Takes an answer whose value stays with the caller.</summary>
-    public void Borrow(Entry? entry) => (IsRead, IsBorrowed, Basis, ExpiresAtMs) = (true, true, entry, entry?.EndsAtMs ?? 0);
-
-    /// <param name="command">Its number within the transaction.</param>
-    public void NoteUseBy(int command)
+    public void Borrow(Entry? entry, ExpiredEntry? expired)
     {
-        Requests += command == _lastCommand ? 0 : 1;
-        _lastCommand = command;
+        Take(entry, expired);
+        (IsBorrowed, _holdsValue) = (true, false);
     }
 
-    /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
-    public Change ToChange(bool hasConditions)
-    {
-        var isPrecaution = Change == ChangeKind.Check && StaysMissing;
-        var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
-        var edited = kind == ChangeKind.Put ? Value?.Edited : null;
-        return new(isPrecaution ? ChangeKind.Delete : kind, key, hasConditions ? Condition : Condition.Always)
-        {
-            IsPrecaution = isPrecaution,
-            IsOfRename = Change == ChangeKind.Put ? (Intent & Intent.MoveTo) != 0 : Change == ChangeKind.Delete && IsRenamed,
-            IsAbsolute = IsExpiryAbsolute || Slack == SlackState.Barred,
-            Slack = Slack,
-            GrantedTtlSeconds = GrantedTtlSeconds,
-            Basis = Basis ?? default,
-            EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
-            Edited = edited,
-            Value =
-                kind == ChangeKind.Put && Value is not null && edited is null
-                    ? new(Paged is null ? ((PackedValue)Value).Encode() : Paged.Root)
-                    : Body,
-            IsValueImmutable = Change == ChangeKind.Put && (Paged is not null || Value is CollectionValue { IsEdited: true }),
-            EndsAtMs = ExpiresAtMs,
-        };
-    }
+    /// <summary>Gives the slot another form of the value that it has: decoded after a read, or packed before the commit.</summary>
+    public void Keep(EntryValue value) => Value = value;
 
     public void ReleaseValue()
     {
@@ -222,5 +192,76 @@ internal sealed class KeySlot(SessionKey key)
             Basis!.Value.Value.Dispose();
             _holdsValue = false;
         }
+    }
+
+    /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that an edit in place keeps.</summary>
+    public void DependOn(Dependency dependency) =>
+        Dependency =
+            dependency > Dependency && (Change is ChangeKind.Check or ChangeKind.Renew || IsInPlace) ? dependency : Dependency;
+
+    public void ForgetDependency() => Dependency = Dependency.None;
+
+    /// <summary>Whether all that the commands have seen is also true of an entry.</summary>
+    public bool HoldsFor(Entry? entry) =>
+        Dependency == Dependency.None
+        || new Change(ChangeKind.Check, Key, Condition) { Basis = Basis ?? default }
+            .Judge(entry)
+            .Status == StoreStatus.Ok;
+
+    /// <summary>Replaces the planned change.</summary>
+    /// <param name="deletedBy">Null unless it is a delete.</param>
+    public void Plan(ChangeKind kind, EntryValue? value, long expiresAtMs, Deletion? deletedBy = null)
+    {
+        Terms = Terms with { HasNamedTtl = Terms.HasNamedTtl && expiresAtMs == ExpiresAtMs, AllowsSlack = false };
+        (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
+        WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
+    }
+
+    public void PlanBody(in ReadOnlySequence<byte> body) => _body = body;
+
+    public void PlanPages(PagedPut pages) => Paged = pages;
+
+    /// <param name="addedMs">The slack that lengthens the expiry.</param>
+    public void PlanExpiry(ExpiryTerms terms, long addedMs = 0) => (Terms, ExpiresAtMs) = (terms, ExpiresAtMs + addedMs);
+
+    /// <summary>Deletes a key that seems missing, on the condition that it still is.</summary>
+    public void KeepMissing() => StaysMissing = true;
+
+    public void NoteRenamed(bool isRenamed) => IsRenamed = isRenamed;
+
+    /// <summary>The delete of this key gets no record in the history.</summary>
+    public void ForgetDeletion() => DeletedBy = null;
+
+    public void NoteWrite(Intent intent, ArrivalTime arrival) => Order = Order.AfterWrite(intent, arrival);
+
+    public void NoteLogout(TombstoneKind? tombstone, ArrivalTime arrival) => Order = Order.AfterLogout(tombstone, arrival);
+
+    public void NoteLook(bool isOwnLock) => Order = Order.AfterLook(isOwnLock);
+
+    public void LeaveNoTombstone() => Order = Order with { Leaves = null };
+
+    /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
+    public Change ToChange(bool hasConditions)
+    {
+        var isPrecaution = Change == ChangeKind.Check && StaysMissing;
+        var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
+        var edited = kind == ChangeKind.Put ? Value?.Edited : null;
+        return new(isPrecaution ? ChangeKind.Delete : kind, Key, hasConditions ? Condition : Condition.Always)
+        {
+            IsPrecaution = isPrecaution,
+            IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
+            IsAbsolute = Terms.IsAbsolute || Terms.Slack == SlackState.Barred,
+            Slack = Terms.Slack,
+            GrantedTtlSeconds = Terms.GrantedTtlSeconds,
+            Basis = Basis ?? default,
+            EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
+            Edited = edited,
+            Value =
+                kind == ChangeKind.Put && Value is not null && edited is null
+                    ? new(Paged is null ? ((PackedValue)Value).Encode() : Paged.Root)
+                    : _body,
+            IsValueImmutable = Change == ChangeKind.Put && (Paged is not null || Value is CollectionValue { IsEdited: true }),
+            EndsAtMs = ExpiresAtMs,
+        };
     }
 }

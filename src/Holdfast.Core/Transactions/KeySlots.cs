@@ -9,6 +9,9 @@ namespace Holdfast.Transactions;
 internal struct KeySlots
 {
     private KeySlot? _first;
+
+    /// <summary>The first slot of an earlier attempt, which has forgotten its key.</summary>
+    private KeySlot? _spare;
     private List<KeySlot>? _all;
     private Dictionary<SessionKey, KeySlot>? _byKey;
 
@@ -33,16 +36,35 @@ internal struct KeySlots
         return _first is not null && _first.Key.Equals(key) ? _first : null;
     }
 
-    /// <param name="slot">Of a key that has none yet.</param>
-    public void Add(KeySlot slot)
+    /// <param name="key">It has no slot yet.</param>
+    public KeySlot Add(SessionKey key)
     {
         if (_first is null)
         {
-            _first = slot;
-            return;
+            _spare?.Reset(key);
+            return _first = _spare ?? new(key);
         }
 
+        KeySlot slot = new(key);
         (_all ??= [_first]).Add(slot);
-        (_byKey ??= new() { [_first.Key] = _first }).Add(slot.Key, slot);
+        (_byKey ??= new() { [_first.Key] = _first }).Add(key, slot);
+        return slot;
+    }
+
+    /// <summary>Gives all values back to the store. Nobody may use the slots afterwards, unless they are pinned.</summary>
+    public void Clear()
+    {
+        foreach (var slot in All)
+        {
+            slot.ReleaseValue();
+        }
+
+        if (_first is not null)
+        {
+            _spare = _first.IsPinned ? null : _first;
+            _spare?.Reset(default); // an idle connection keeps no key and no value
+        }
+
+        (_first, _all, _byKey) = (null, null, null);
     }
 }

@@ -2,7 +2,7 @@ using Holdfast.Messaging;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions;
 
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions;
 /// The messages and key events of one attempt. The attempt only collects them, because it may run again. They leave after its commit, so a
 /// subscriber that reads a key sees the change that the message tells of.
 /// </summary>
-internal sealed class Outbox(Transaction transaction, Runner runner)
+internal sealed class Outbox(Transaction transaction, Request request)
 {
     private List<Message>? _messages;
     private IAudience? _audience;
@@ -40,7 +40,7 @@ internal sealed class Outbox(Transaction transaction, Runner runner)
     /// <summary>A <see cref="StoreFailedException"/> is a failure of the storage, so the transaction waits or ends.</summary>
     public async ValueTask<T> AskBrokerAsync<T>(Func<CancellationToken, ValueTask<T>> ask)
     {
-        return (await runner.Calls.AskAsync(TryAsync, answer => answer.Result)).Value;
+        return (await request.Calls.AskAsync(TryAsync, answer => answer.Result)).Value;
 
         async ValueTask<(WriteResult Result, T Value)> TryAsync(CancellationToken cancellationToken)
         {
@@ -56,8 +56,11 @@ internal sealed class Outbox(Transaction transaction, Runner runner)
     }
 
     /// <summary>Call this after the commit. Returns an error if the transaction has done nothing but publish, and that may have failed.</summary>
-    public ValueTask<StorageError?> SendAsync() =>
-        _messages is not null && Broker.SendAsync(_messages) is var sending && HasPublished ? AwaitSendAsync(sending) : default;
+    /// <param name="hasChangedKeys">Whether the transaction has committed more than a receipt.</param>
+    public ValueTask<StorageError?> SendAsync(bool hasChangedKeys) =>
+        _messages is not null && Broker.SendAsync(_messages) is var sending && HasPublished
+            ? AwaitSendAsync(sending, hasChangedKeys)
+            : default;
 
     public void QueueDelete(SessionKey key)
     {
@@ -84,20 +87,18 @@ internal sealed class Outbox(Transaction transaction, Runner runner)
         }
 
         // A failure must not cost the client its write. If the storage is away, the commit finds that out.
-        await (changed.Count == 0 ? Task.CompletedTask : Broker.Events.Expiries.MeetAsync(changed, runner.Token)).ConfigureAwait(
+        await (changed.Count == 0 ? Task.CompletedTask : Broker.Events.Expiries.MeetAsync(changed, request.Token)).ConfigureAwait(
             Continuations.Quietly
         );
     }
 
-    private async ValueTask<StorageError?> AwaitSendAsync(Task<WriteResult> sending)
+    private async ValueTask<StorageError?> AwaitSendAsync(Task<WriteResult> sending, bool hasChangedKeys)
     {
-        await ((Task)sending.WaitAsync(runner.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
+        await ((Task)sending.WaitAsync(request.Client.Stopped)).ConfigureAwait(Continuations.Quietly);
         var result = sending.IsCompleted ? await sending : StoreCalls.Stopped;
 
         // After a commit, the client needs its replies more than an error. The broker tells the operator of the loss.
-        return result.Status == StoreStatus.Ok || transaction is { HasSentCommit: true, OnlyPublishes: false }
-            ? null
-            : new(StoreOperation.Write, result);
+        return result.Status == StoreStatus.Ok || hasChangedKeys ? null : new(StoreOperation.Write, result);
     }
 
     private void Queue(Message message)

@@ -25,7 +25,7 @@ internal static class PrefixNotes
     private static KeyAccess AccessOf(KeySlot slot, long? savedBytes, bool wantsValue)
     {
         var exists = slot.Exists && slot.DroppedBy is null;
-        return new(slot.Requests, savedBytes)
+        return new(slot.Usage.Requests, savedBytes)
         {
             Existed = slot.IsRead ? slot.Basis is not null : null,
             Exists = exists,

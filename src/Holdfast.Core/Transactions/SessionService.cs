@@ -16,11 +16,11 @@ using Holdfast.Telemetry.Prefixes;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 using Holdfast.Transactions.Logouts;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions;
 
-/// <summary>The store, and all that the requests of both listeners share. Each request of a client goes through a <see cref="Runner"/>.</summary>
+/// <summary>The store, and all that the requests of both listeners share. Each request of a client goes through a <see cref="Running.Runner"/>.</summary>
 /// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
 /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
 internal sealed class SessionService(
@@ -144,7 +144,7 @@ internal sealed class SessionService(
         SessionKey key,
         IPAddress? client,
         CancellationToken cancellationToken
-    ) => new SingleRequest.Read(this, key, cancellationToken) { Client = client }.FetchAsync();
+    ) => new SingleRequest.Read(this, key, cancellationToken) { Remote = client }.FetchAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
     /// <param name="ttl">Null for <c>default_ttl</c>.</param>
@@ -159,7 +159,7 @@ internal sealed class SessionService(
     ) =>
         new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition, arrival)
         {
-            Client = client,
+            Remote = client,
         }.ServeAsync();
 
     /// <inheritdoc cref="SingleRequest.ServeAsync"/>
@@ -196,7 +196,7 @@ internal sealed class SessionService(
             || !store.Supports(key, Need.Conditions);
         if (!mayKeepExpiry || !ttl.IsMetBy(value.TtlSecondsLeft))
         {
-            await new SingleRequest.Renew(this, key, served, ttl) { Client = client }.ServeAsync();
+            await new SingleRequest.Renew(this, key, served, ttl) { Remote = client }.ServeAsync();
         }
     }
 

@@ -11,48 +11,31 @@ using Holdfast.Transactions.Running;
 namespace Holdfast.Transactions;
 
 /// <summary>A work that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
-internal abstract class SingleRequest : IWork, IRequester, IDisposable
+internal abstract class SingleRequest : Work, IRequester
 {
+    private readonly ArrivalTime _arrival;
+
+    /// <param name="arrival">Null for now.</param>
     protected SingleRequest(
         SessionService service,
         long bytes = 0,
         ArrivalTime? arrival = null,
         CancellationToken abandoned = default
     )
+        : base(new(service), service.ClientWithoutWait)
     {
-        (ArrivedAt, Bytes) = (arrival?.Latest ?? service.Time.GetTimestamp(), bytes);
-        Runner = new(service, service.ClientWithoutWait, this) { Abandoned = abandoned };
-        Transaction = new(service, bytes, Runner)
-        {
-            ArrivedAt = ArrivedAt,
-            Uncertainty = arrival?.Uncertainty ?? default,
-            Requester = this,
-            Relaxation = Relaxation.ReadThenWrite,
-        };
+        _arrival = arrival ?? new(service.Time.GetTimestamp());
+        (ArrivedAt, Bytes, Abandoned, Relaxation) = (_arrival.Latest, bytes, abandoned, Relaxation.ReadThenWrite);
     }
-
-    public long ArrivedAt { get; }
 
     public string Origin { get; init; } = "";
 
     /// <summary>Null on a Unix socket.</summary>
-    public IPAddress? Client { get; init; }
+    public IPAddress? Remote { get; init; }
 
-    public string Address => Refusals.NameOf(Client);
+    public string Address => Refusals.NameOf(Remote);
 
     public ConnectionNotes? Notes => null;
-
-    public int CommandCount => 1;
-
-    public long Bytes { get; }
-
-    public Sharing Sharing => Sharing.Never;
-
-    public IEnumerable<SessionKey> WrittenKeys => [];
-
-    protected Runner Runner { get; }
-
-    protected Transaction Transaction { get; }
 
     private Outcome Outcome { get; set; }
 
@@ -61,10 +44,10 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     public async ValueTask<Outcome> ServeAsync()
     {
         using var request = this;
-        var result = await Runner.RunAsync(Transaction);
+        var result = await Runner.RunAsync(this);
         if (result is RunResult.Overtaken)
         {
-            Transaction.Service.Tombstones.ReportRefused();
+            Service.Tombstones.ReportRefused();
             return Outcome.Overtaken;
         }
 
@@ -72,13 +55,14 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
         return result is RunResult.Failed failed ? failed.Error.Outcome : Outcome;
     }
 
-    public abstract ValueTask RunAsync();
-
-    public void Dispose()
+    public sealed override ValueTask RunAsync()
     {
-        Runner.Dispose();
-        Transaction.Dispose();
+        Transaction.BeginCommand(new(this, _arrival, Operation.Write));
+        return RunCommandAsync();
     }
+
+    /// <inheritdoc cref="Work.RunAsync"/>
+    protected abstract ValueTask RunCommandAsync();
 
     private async ValueTask<bool> HoldsAsync(SessionKey key, Condition condition)
     {
@@ -108,18 +92,15 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
             }
 
             _entry?.Value.Dispose();
-            Runner.Abandoned.ThrowIfCancellationRequested();
+            Abandoned.ThrowIfCancellationRequested();
             return (outcome, null);
         }
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             Invariant.Check(_entry is null); // a single read meets no conflict
-            var slot = Transaction.SlotOf(key);
-            var read = await Runner.Calls.ReadAsync(key);
-            slot.Borrow(_entry = Runner.Calls.EntryOf(read, key));
-            (slot.IsLookedUp, slot.Misses, slot.Expired) = (true, _entry is null ? 1 : 0, read.Expired);
+            _entry = await Transaction.BorrowAsync(key);
             Outcome = _entry is null ? Outcome.Missing : Outcome.Done;
         }
     }
@@ -127,19 +108,14 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
     /// <summary>A work of its own, because the response to the read does not wait for it.</summary>
     public sealed class Renew(SessionService service, SessionKey key, Entry served, SessionTtl ttl) : SingleRequest(service)
     {
-        public override ValueTask RunAsync()
+        protected override ValueTask RunCommandAsync()
         {
-            if (Runner.HadConflict)
+            if (HadConflict)
             {
                 return default; // the entry was replaced or deleted
             }
 
-            var slot = Transaction.SlotOf(key);
-            slot.Borrow(served);
-            Transaction.Renew(key, ttl.EndFrom(Transaction.NowMs), isOptional: true);
-            Transaction.NoteTtl(key);
-            slot.Dependency = Dependency.Value; // another renewal is no conflict
-            slot.Requests = 0; // the read has counted this request
+            Transaction.RenewServed(key, served, ttl.EndFrom(Transaction.NowMs));
             return default;
         }
     }
@@ -153,11 +129,11 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
         ArrivalTime? arrival
     ) : SingleRequest(service, value.Length, arrival)
     {
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
-            if (condition == Condition.Absent && !Transaction.Service.Store.Supports(key, Need.Conditions))
+            if (condition == Condition.Absent && !Service.Store.Supports(key, Need.Conditions))
             {
-                Runner.Lock(key); // the commit needs the lock, and to take it later would repeat the read
+                Lock(key); // the commit needs the lock, and to take it later would repeat the read
             }
 
             if (await HoldsAsync(key, condition))
@@ -175,7 +151,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     public sealed class Delete(SessionService service, SessionKey key, Condition condition) : SingleRequest(service)
     {
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             if (await HoldsAsync(key, condition) && condition != Condition.Absent)
             {
@@ -186,7 +162,7 @@ internal abstract class SingleRequest : IWork, IRequester, IDisposable
 
     public sealed class Flush(SessionService service, int[] databases) : SingleRequest(service)
     {
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             foreach (var database in databases)
             {

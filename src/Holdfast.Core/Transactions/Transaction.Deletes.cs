@@ -2,7 +2,7 @@ using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions;
 
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions;
 internal sealed partial class Transaction
 {
     /// <summary>The record of each database that the attempt flushes; null for none.</summary>
-    private SortedList<int, KeyRecord>? _flushes;
+    public SortedList<int, KeyRecord>? Flushes { get; private set; }
 
     /// <summary>Returns whether the key had an entry. On a store without conditions it reads nothing, and returns true.</summary>
     /// <remarks>
@@ -31,7 +31,11 @@ internal sealed partial class Transaction
             if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
             {
                 // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
-                slot.StaysMissing = service.Store.Supports(Need.MultiKeyCommits);
+                if (service.Store.Supports(Need.MultiKeyCommits))
+                {
+                    slot.KeepMissing();
+                }
+
                 Require(slot.StaysMissing || service.Store.Traits.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
                 return false;
             }
@@ -42,7 +46,7 @@ internal sealed partial class Transaction
         }
 
         Delete(slot);
-        slot.IsRenamed = isRenamed;
+        slot.NoteRenamed(isRenamed);
         if (!isRenamed)
         {
             NoteDelete(key);
@@ -66,16 +70,20 @@ internal sealed partial class Transaction
 
         var slot = SlotOf(key);
         var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
-        var hasRead = returnsString || isRenamed || (slot.Intent.HasFlag(Intent.Look) && slot.Dependency >= Dependency.Value);
+        var hasRead = returnsString || isRenamed || (slot.Order.Has(Intent.Look) && slot.Dependency >= Dependency.Value);
         var existed = await DeleteAsync(key, isRenamed);
         if (!existed && service.Store.Traits.MayLag)
         {
             Delete(slot);
-            slot.DeletedBy = null;
+            slot.ForgetDeletion();
         }
 
-        var unlocks = slot.Intent.HasFlag(Intent.Unlock) && _slots.Count == 1;
-        slot.DeletedBy = unlocks ? null : slot.DeletedBy; // a lock needs no history
+        var unlocks = slot.Order.Has(Intent.Unlock) && _slots.Count == 1;
+        if (unlocks)
+        {
+            slot.ForgetDeletion(); // a lock needs no history
+        }
+
         NoteLogout(slot, unlocks ? null : LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
         return existed;
     }
@@ -100,14 +108,14 @@ internal sealed partial class Transaction
     {
         if (!service.Tombstones.IsFinal(key))
         {
-            _slots.Find(key)?.Leaves = null;
+            _slots.Find(key)?.LeaveNoTombstone();
         }
     }
 
     /// <summary>Whether a final logout would drop a write of the key.</summary>
     public async ValueTask<bool> IsLoggedOutAsync(SessionKey key) =>
         service.Tombstones.IsFinal(key)
-        && _slots.Find(key)?.Intent.HasFlag(Intent.Create) is not true
+        && _slots.Find(key)?.Order.Has(Intent.Create) is not true
         && Tombstones.FinalKeyOf(key) is var tombstone
         && (service.Tombstones.Unsaved.Contains(tombstone) || await Calls.ExistsAsync(tombstone));
 
@@ -115,23 +123,23 @@ internal sealed partial class Transaction
     {
         var keys = await TryCountAsync(database);
         _effect.Done |= Operation.Delete;
-        (_flushes ??= []).TryAdd(database, new(RecordKind.Flushed, NowMs) { By = Requester.Origin, Keys = keys });
+        (Flushes ??= []).TryAdd(database, new(RecordKind.Flushed, NowMs) { By = _command.Requester.Origin, Keys = keys });
         Require(Changes.Deletes);
         foreach (var slot in SlotsIn(database).Where(slot => slot.Exists)) // a watch of a missing key holds
         {
             Delete(slot);
-            slot.DeletedBy = null;
+            slot.ForgetDeletion();
         }
     }
 
-    public bool IsFlushed(int database) => _flushes?.ContainsKey(database) is true;
+    public bool IsFlushed(int database) => Flushes?.ContainsKey(database) is true;
 
     /// <summary>A flush must work without its count, because it is a remedy for damaged entries.</summary>
     private async ValueTask<long?> TryCountAsync(int database)
     {
         try
         {
-            return service.Listing is null || _flushes?.Values.Any(earlier => earlier.Keys is null) is true
+            return service.Listing is null || Flushes?.Values.Any(earlier => earlier.Keys is null) is true
                 ? null
                 : await this.CountAsync(database);
         }
@@ -143,13 +151,7 @@ internal sealed partial class Transaction
 
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {
-        (slot.Intent, slot.ArrivedAt) = ((slot.Intent & ~Intent.Save) | Intent.LogOut, ArrivedAt);
-        slot.Uncertainty = Uncertainty;
-        if (slot.Leaves != TombstoneKind.Logout)
-        {
-            slot.Leaves = tombstone ?? slot.Leaves;
-        }
-
+        slot.NoteLogout(tombstone, _command.Arrival);
         Require(Changes.Deletes);
     }
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Threading;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
@@ -18,24 +19,14 @@ internal sealed partial class Transaction
     private List<KeySlot>? _expected;
 
     /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
-    private bool _isStale;
-    private bool _hasReadToWrite;
+    public bool IsStale { get; private set; }
+
+    /// <summary>Whether a command has read a key in order to write or delete.</summary>
+    public bool HasReadToWrite { get; private set; }
 
     /// <summary>Counts the replicas that have all acknowledged writes. In an outage, the transaction waits as for a read.</summary>
     public ValueTask<ReplicaCount> CountReplicasAsync(IReplicas replicas) =>
         Calls.AskAsync(token => replicas.CountAsync(position: null, token), count => count.Result);
-
-    /// <summary>True if the work may take long. It then leaves the thread of each answer, which serves other clients too.</summary>
-    public bool IsLong { get; init; }
-
-    /// <summary>True if the work finds or edits a few items of a collection, and unpacks none.</summary>
-    public bool UsesFewItems { get; init; }
-
-    /// <summary>True unless the work only reads. It then locks the key of a large value, so that other writers wait without a copy.</summary>
-    public bool MayWrite { get; init; }
-
-    /// <summary>The operation of the running command. As in Redis, one that writes or deletes has neither hits nor misses.</summary>
-    public Operation Running { get; set; } = Operation.Write;
 
     /// <summary>Whether the commands have seen a copy of <see cref="IEntryStore.Recall"/>. No reply leaves before the store has confirmed it.</summary>
     public bool HasUncheckedReads { get; private set; }
@@ -46,15 +37,24 @@ internal sealed partial class Transaction
     /// <summary>Null unless the attempt has opened an <see cref="ILazyEntry"/>.</summary>
     public ILazyReads? LazyReads { get; set; }
 
-    private bool MayRecall => MayWrite && !runner.HadConflict;
-
-    private bool LooksUp => (Running & (Operation.Write | Operation.Delete)) == 0;
+    private bool MayRecall => _request.MayWrite && !_request.HadConflict;
 
     /// <summary>Returns null for a missing key. A key beyond the limit is missing too, because keys come from cookies.</summary>
     public ValueTask<EntryValue?> ReadAsync(SessionKey key) => FindAsync(key, Reads.Values, static slot => slot?.Value);
 
     /// <summary>Returns whether the key exists. The value stays out of memory, and a new value is no conflict.</summary>
     public ValueTask<bool> ExistsAsync(SessionKey key) => FindAsync(key, Reads.Metadata, static slot => slot is not null);
+
+    /// <summary>Leaves the value with the caller, who must dispose of it, and keep it until the request has ended.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Entry?> BorrowAsync(SessionKey key)
+    {
+        var slot = SlotOf(key);
+        var read = await Calls.ReadAsync(key);
+        slot.Borrow(Calls.EntryOf(read, key), read.Expired);
+        slot.NoteLookup(seesStore: true);
+        return slot.Basis;
+    }
 
     /// <summary>The version and the expiry that the store has for a key; null for nothing.</summary>
     public async ValueTask<(long Version, long EndsAtMs)?> ReadStampAsync(SessionKey key) =>
@@ -79,7 +79,7 @@ internal sealed partial class Transaction
     {
         var expiresAtMs = ExpiryOf(key);
         return expiresAtMs != 0 && _slots.Find(key) is { SlackOrigin: { } origin } slot
-            ? service.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.HasNamedTtl)
+            ? service.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.Terms.HasNamedTtl)
             : expiresAtMs;
     }
 
@@ -89,18 +89,24 @@ internal sealed partial class Transaction
 
     public KeySlot? FindSlot(SessionKey key) => _slots.Find(key);
 
-    public EntryValue Decode(SessionKey key, in Entry entry) =>
-        !entry.Kind.IsPaged() ? EntryValue.Decode(entry.Kind, entry.Value.ToMemory(), this)
-        : entry.Value is ILazyEntry lazy ? lazy.Open(this)
-        : Pages.Open(key, entry);
-
     /// <summary>Removes the condition that a read of the key has added to the commit.</summary>
-    public void ForgetRead(SessionKey key)
+    public void ForgetRead(SessionKey key) => _slots.Find(key)?.ForgetDependency();
+
+    /// <summary>If one snapshot shows all that the commands have seen, they took effect at its moment. That needs no write.</summary>
+    public async ValueTask<Attempt> CheckReadsAsync()
     {
-        if (_slots.Find(key) is { } slot)
+        var hadUncheckedReads = HasUncheckedReads;
+        (HasUncheckedReads, Moments) = (false, 1);
+        List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
+        if (seen.Count <= (hadUncheckedReads ? 0 : 1))
         {
-            slot.Dependency = Dependency.None;
+            return Attempt.Done.Instance;
         }
+
+        var snapshot = await Calls.ReadManyAsync(seen.ConvertAll(slot => slot.Key), static (_, _) => false);
+        snapshot.DisposeValues();
+        await YieldIfLongAsync(hasWaited: true);
+        return seen.Index().All(pair => pair.Item.HoldsFor(snapshot.Entries[pair.Index])) ? Attempt.Done.Instance : Conflict();
     }
 
     /// <summary>Says that a command is going to read a key. The next call of the store reads all such keys, at one moment.</summary>
@@ -112,7 +118,7 @@ internal sealed partial class Transaction
             return;
         }
 
-        var slot = FindOrAddSlot(key);
+        var slot = FindOrAddSlot(key, command: null);
         if (slot.Lacks(reads) && reads > slot.Expected)
         {
             if (slot.Expected == Reads.Nothing)
@@ -124,7 +130,7 @@ internal sealed partial class Transaction
         }
     }
 
-    private bool IsFlushed(KeySlot slot) => _flushes is not null && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+    private bool IsFlushed(KeySlot slot) => Flushes is not null && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
 
     /// <summary>Reads a key unless its slot has the answer.</summary>
     /// <param name="select">Gets null for a missing key. It saves the caller an async method, which costs CPU in each read that waits.</param>
@@ -132,9 +138,10 @@ internal sealed partial class Transaction
     private async ValueTask<T> FindAsync<T>(SessionKey key, Reads reads, Func<KeySlot?, T> select)
     {
         _effect.Done |= Operation.Read;
-        _hasReadToWrite |= !LooksUp;
+        HasReadToWrite |= !_command.LooksUp;
         var slot = IsTooLong(key) ? null : SlotOf(key);
-        if (slot is not null && !IsFlushed(slot))
+        var seesStore = slot is not null && !IsFlushed(slot);
+        if (slot is not null && seesStore)
         {
             if (_expected is [_, _, ..] && slot.Lacks(reads))
             {
@@ -144,7 +151,7 @@ internal sealed partial class Transaction
             if (MayRecall && reads == Reads.Values && slot.Lacks(reads) && service.Store.Recall(key) is { } copy)
             {
                 HasUncheckedReads = true;
-                TakeOne(slot, copy, keepsValue: true);
+                TakeOne(slot, copy, slot.Expired, keepsValue: true);
                 slot.DependOn(Dependency.Expiry);
             }
 
@@ -153,23 +160,26 @@ internal sealed partial class Transaction
                 var reading = Calls.ReadAsync(key);
                 var hasWaited = !reading.IsCompleted;
                 var read = await reading;
-                slot.Expired = read.Expired;
                 var keptBytes = TakeOne(
                     slot,
                     Calls.EntryOf(read, key),
+                    read.Expired,
                     keepsValue: reads == Reads.Values || slot.Expected == Reads.Values
                 );
                 await YieldIfLongAsync(hasWaited, keptBytes);
             }
 
-            slot.IsLookedUp |= LooksUp && slot.Change == ChangeKind.Check;
             slot.DependOn(reads == Reads.Values ? Dependency.Value : Dependency.Existence);
+        }
+
+        if (_command.LooksUp)
+        {
+            slot?.NoteLookup(seesStore);
         }
 
         if (slot is not { Exists: true })
         {
             _effect.Misses++;
-            slot?.Misses += LooksUp ? 1 : 0;
             return select(null);
         }
 
@@ -178,9 +188,9 @@ internal sealed partial class Transaction
     }
 
     /// <summary>Returns the size of the value that the slot keeps.</summary>
-    private long TakeOne(KeySlot slot, Entry? entry, bool keepsValue)
+    private long TakeOne(KeySlot slot, Entry? entry, ExpiredEntry? expired, bool keepsValue)
     {
-        Moments += Take(slot, entry, keepsValue) ? 1 : 0;
+        Moments += Take(slot, entry, expired, keepsValue) ? 1 : 0;
         var bytes = slot.Value?.Size ?? 0;
         LockIfLarge(slot);
         Hold(bytes);
@@ -190,21 +200,38 @@ internal sealed partial class Transaction
     private void LockIfLarge(KeySlot slot)
     {
         if (
-            MayWrite
-            && !runner.HoldsLock
+            _request.MayWrite
+            && !_request.HoldsLock
             && slot.Value is { Edited: null, TotalSize: >= LargeValueBytes }
             && service.Store.Supports(slot.Key, Need.Conditions)
         )
         {
-            runner.Lock(slot.Key);
+            _request.Lock(slot.Key);
         }
     }
 
-    private bool Take(KeySlot slot, Entry? entry, bool keepsValue)
+    /// <summary>Returns whether the answer differs from an earlier one, or is the first.</summary>
+    /// <param name="keepsValue">False to give the value back to the store at once.</param>
+    private bool Take(KeySlot slot, Entry? entry, ExpiredEntry? expired, bool keepsValue)
     {
-        _isStale |= !slot.HoldsFor(entry) && service.Store.Supports(slot.Key, Need.Conditions);
-        return slot.Take(entry, keepsValue, this);
+        IsStale |= !slot.HoldsFor(entry) && service.Store.Supports(slot.Key, Need.Conditions);
+        var isNew = slot.Take(entry, expired);
+        if (entry is { } found && keepsValue && found.Value != BytesValue.Omitted)
+        {
+            slot.Keep(Decode(slot.Key, found));
+        }
+        else
+        {
+            slot.ReleaseValue();
+        }
+
+        return isNew;
     }
+
+    private EntryValue Decode(SessionKey key, in Entry entry) =>
+        !entry.Kind.IsPaged() ? EntryValue.Decode(entry.Kind, entry.Value.ToMemory(), this)
+        : entry.Value is ILazyEntry lazy ? lazy.Open(this)
+        : Pages.Open(key, entry);
 
     /// <summary>A value that it leaves out is read alone when a command needs it.</summary>
     private async ValueTask ReadExpectedAsync()
@@ -220,7 +247,7 @@ internal sealed partial class Transaction
         _expected.ForEach(slot => slot.Expected = Reads.Nothing);
         _expected.Clear();
         Snapshot snapshot;
-        var maxValueBytes = MayWrite && !runner.HoldsLock ? LargeValueBytes - 1 : int.MaxValue;
+        var maxValueBytes = _request.MayWrite && !_request.HoldsLock ? LargeValueBytes - 1 : int.MaxValue;
         using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
         {
             snapshot = await Calls.ReadManyAsync(slots.ConvertAll(slot => slot.Key), allowance.TryKeep);
@@ -229,8 +256,7 @@ internal sealed partial class Transaction
         var (news, keptBytes) = (0, 0L);
         for (var index = 0; index < slots.Count; index++)
         {
-            slots[index].Expired = snapshot.Expired?[index];
-            news += Take(slots[index], snapshot.Entries[index], wantsValues[index]) ? 1 : 0;
+            news += Take(slots[index], snapshot.Entries[index], snapshot.Expired?[index], wantsValues[index]) ? 1 : 0;
             keptBytes += slots[index].Value?.Size ?? 0;
         }
 
@@ -241,11 +267,11 @@ internal sealed partial class Transaction
     }
 
     /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>
-    /// <remarks>Work that <see cref="IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
+    /// <remarks>Work that <see cref="Request.IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
     public ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0)
     {
-        var isLarge = valueBytes >= (UsesFewItems ? LargeCollectionBytes : LargeValueBytes);
-        var mustLeave = hasWaited ? IsLong || isLarge : isLarge && !Thread.CurrentThread.IsThreadPoolThread;
+        var isLarge = valueBytes >= (_request.UsesFewItems ? LargeCollectionBytes : LargeValueBytes);
+        var mustLeave = hasWaited ? _request.IsLong || isLarge : isLarge && !Thread.CurrentThread.IsThreadPoolThread;
         return Task.CompletedTask.ConfigureAwait(
             mustLeave
                 ? ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext

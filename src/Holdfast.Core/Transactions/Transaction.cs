@@ -1,25 +1,24 @@
 using System.Buffers;
 using Holdfast.Limiting;
-using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Paged;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
 
 /// <summary>
-/// Reads entries, collects changes, and commits them if the reads are still valid. A transaction serves one command, several that share a
-/// commit, a queue of commands, or a script. Use it from one thread at a time.
+/// Reads entries for commands, and collects their changes. It serves one command, several that share a commit, a queue of commands, or a
+/// script. Use it from one thread at a time.
 /// </summary>
 /// <remarks>
-/// It knows only the present attempt. The <see cref="Runner"/> decides about the next one. A limit ends the attempt with an
-/// <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. This file has the writes, and the memory.
+/// It knows only the present attempt, and commits nothing: the runner does that, and decides about the next attempt. A limit ends the attempt
+/// with an <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. A connection uses one transaction for
+/// one request after the other. This file has the writes, and the memory.
 /// </remarks>
-/// <param name="borrowedBytes">The size of the requests, which the budget has counted already.</param>
-internal sealed partial class Transaction(SessionService service, long borrowedBytes, Runner runner) : IMemoryMeter, IDisposable
+internal sealed partial class Transaction(SessionService service) : IMemoryMeter
 {
     /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 1000;
@@ -29,25 +28,21 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private long _writtenBytes;
     private long _replyBytes;
     private long _reserved;
-    private int _command;
+    private Request _request = null!;
+    private CommandContext _command;
+    private int _commandNumber;
     private CommandEffect _effect;
     private Operation _doneBefore;
     private Deletion? _deletion;
-    private TransactionPages? _pages;
-    private Outbox? _outbox;
 
     public SessionService Service => service;
 
-    public StoreCalls Calls => runner.Calls;
+    public StoreCalls Calls => _request.Calls;
 
-    /// <summary>The timestamp at which the running command reached Holdfast.</summary>
-    public long ArrivedAt { get; set; }
+    public Relaxation Relaxation => _request.Relaxation;
 
-    /// <inheritdoc cref="Threading.ArrivalTime.Uncertainty"/>
-    public TimeSpan Uncertainty { get; set; }
-
-    /// <summary>The client of the running command.</summary>
-    public IRequester Requester { get; set; } = null!;
+    /// <summary>All keys that the commands have named. Valid until the next command runs.</summary>
+    public ReadOnlySpan<KeySlot> Slots => _slots.All;
 
     public Changes Changes { get; private set; }
 
@@ -63,25 +58,53 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <summary>The memory of what the attempt has read.</summary>
     public long HeldBytes => _heldBytes;
 
-    public Relaxation Relaxation { get; init; }
+    public Outbox Outbox => UsedOutbox ??= new(this, _request);
 
-    public Outbox Outbox => _outbox ??= new(this, runner);
+    /// <summary>Null unless the attempt has used its <see cref="Outbox"/>.</summary>
+    public Outbox? UsedOutbox { get; private set; }
 
-    private TransactionPages Pages => _pages ??= new(service, runner, this);
+    public TransactionPages Pages => UsedPages ??= new(service, _request, this);
+
+    /// <summary>Null unless the request has met a paged collection.</summary>
+    public TransactionPages? UsedPages { get; private set; }
+
+    /// <summary>Begins to serve a request.</summary>
+    public void Open(Request request)
+    {
+        Invariant.Check(_request is null);
+        _request = request;
+    }
+
+    /// <summary>Forgets a request, unless that has happened already.</summary>
+    public void Close(Request request)
+    {
+        if (_request == request)
+        {
+            Clear();
+            (_request, UsedPages, _expected, _command, _commandNumber) = (null!, null, null, default, 0);
+            (_effect, _doneBefore, _deletion) = (default, Operation.None, null);
+        }
+    }
 
     /// <summary>Begins an attempt. The earlier one must have been cleared.</summary>
     public void Begin()
     {
-        Invariant.Check(_slots.Count == 0 && _reserved == 0 && !HasSentCommit);
+        Invariant.Check(_slots.Count == 0 && _reserved == 0);
         (NowMs, _effect, _doneBefore, _deletion) = (service.Store.NowMs, default, Operation.None, null);
     }
+
+    /// <summary>All reads and writes until <see cref="EndCommand"/> belong to this command.</summary>
+    public void BeginCommand(in CommandContext command) => _command = command;
+
+    /// <summary>The running script or queue goes on with another command.</summary>
+    public void BeginNestedCommand(Operation operation) => _command = _command with { Operation = operation };
 
     /// <summary>Returns what was done since the last call, and begins anew.</summary>
     public CommandEffect EndCommand()
     {
         var effect = _effect;
         (_doneBefore, _effect, _deletion) = (Done, default, null);
-        _command++;
+        _commandNumber++;
         return effect;
     }
 
@@ -109,7 +132,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void PutBody(SessionKey key, in ReadOnlySequence<byte> body, long expiresAtMs, Intent intent)
     {
         var slot = SlotOfWrite(key, intent);
-        slot.Body = body;
+        slot.PlanBody(body);
         Change(slot, ChangeKind.Put, value: null, expiresAtMs, Changes.Writes);
     }
 
@@ -118,7 +141,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     {
         if (_slots.Find(key) is { Change: not ChangeKind.Put } slot)
         {
-            slot.Intent |= isOwnLock ? Intent.Look | Intent.Unlock : Intent.Look;
+            slot.NoteLook(isOwnLock);
         }
     }
 
@@ -131,7 +154,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
         // A store that edits in place takes an unchanged expiry for one to keep.
         slot.DependOn(slot.IsInPlace && expiresAtMs != slot.Basis?.EndsAtMs ? Dependency.Value : Dependency.Expiry);
-        slot.IsExpiryAbsolute = isAbsolute;
+        slot.PlanExpiry(slot.Terms with { IsAbsolute = isAbsolute });
         _effect.Done |= Operation.Renew;
         var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;
         Change(slot, kind, slot.Value, expiresAtMs, isOptional ? Changes.OptionalRenewals : Changes.Writes);
@@ -146,11 +169,33 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     public void NoteTtl(SessionKey key, bool allowsSlack = true)
     {
         var slot = SlotOf(key);
-        (slot.HasNamedTtl, slot.AllowsSlack) = (true, allowsSlack && service.Store.Traits.RenewalSlack.IsOn);
+        allowsSlack &= service.Store.Traits.RenewalSlack.IsOn;
+        slot.PlanExpiry(slot.Terms with { HasNamedTtl = true, AllowsSlack = allowsSlack });
     }
 
     /// <summary>Call this after a put that gives a key the expiry of another key, which was read.</summary>
-    public void NoteExpiryCopied(SessionKey from, SessionKey to) => SlotOf(to).CopiedSlack = SlotOf(from).SlackOrigin;
+    public void NoteExpiryCopied(SessionKey from, SessionKey to)
+    {
+        var slot = SlotOf(to);
+        slot.PlanExpiry(slot.Terms with { CopiedFrom = SlotOf(from).SlackOrigin });
+    }
+
+    /// <summary>Renews an entry that the caller has read, and keeps. Only a new value is a conflict. It counts as no further request.</summary>
+    public void RenewServed(SessionKey key, in Entry served, long expiresAtMs)
+    {
+        var slot = FindOrAddSlot(key, command: null);
+        slot.Borrow(served, expired: null);
+        slot.DependOn(Dependency.Value);
+        _effect.Done |= Operation.Renew;
+        Change(slot, ChangeKind.Renew, value: null, expiresAtMs, Changes.OptionalRenewals);
+        slot.PlanExpiry(new() { HasNamedTtl = true, AllowsSlack = service.Store.Traits.RenewalSlack.IsOn });
+    }
+
+    /// <summary>The keys that the commit changes or depends on.</summary>
+    public KeySlot[] UsedSlots() =>
+        _slots.All is [{ IsUsed: true } only] ? only.Alone : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
+
+    public Attempt.Conflict Conflict() => new([.. _slots.Keys]);
 
     public IEnumerable<KeySlot> SlotsIn(int database) =>
         _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
@@ -205,11 +250,9 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         return taken;
     }
 
-    public void Dispose() => Clear();
-
     private void Cover()
     {
-        var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - borrowedBytes));
+        var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - _request.Bytes));
         if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
         {
             throw OperationException.Busy(service.Limits.BufferedBytes);
@@ -221,23 +264,19 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
 
     /// <summary>The slot of a key that the running command uses.</summary>
-    public KeySlot SlotOf(SessionKey key)
-    {
-        var slot = FindOrAddSlot(key);
-        slot.NoteUseBy(_command);
-        return slot;
-    }
+    private KeySlot SlotOf(SessionKey key) => FindOrAddSlot(key, _commandNumber);
 
-    private KeySlot FindOrAddSlot(SessionKey key)
+    /// <param name="command">Null if the use counts as no request.</param>
+    private KeySlot FindOrAddSlot(SessionKey key, int? command)
     {
         if (_slots.Find(key) is not { } slot)
         {
             CheckKeyCount(_slots.Count + 1);
             Hold(_slots.Count == 0 ? 0 : SlotBytes);
-            _slots.Add(slot = new KeySlot(key));
+            slot = _slots.Add(key);
         }
 
-        slot.Requester = Requester;
+        slot.NoteUseBy(_command.Requester, command);
         return slot;
     }
 
@@ -245,7 +284,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     private void CheckKeyCount(long keys)
     {
         var (limit, bytes) = (service.Limits.BufferedBytes, keys * SlotBytes);
-        if (bytes > BufferBudget.ExemptBytes && !runner.IsBatch && limit.Refuses(bytes + borrowedBytes + (limit.Most / 8)))
+        if (bytes > BufferBudget.ExemptBytes && !_request.IsBatch && limit.Refuses(bytes + _request.Bytes + (limit.Most / 8)))
         {
             throw OperationException.NeverFits(limit);
         }
@@ -256,19 +295,7 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
         _effect.Done |= Operation.Write;
         CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
         var slot = SlotOf(key);
-        if (intent == Intent.Save && (slot.Intent & Intent.Save) == 0)
-        {
-            // Some frameworks delete a session before they save it. That is no logout.
-            (slot.ArrivedAt, slot.Uncertainty, slot.Leaves) = (ArrivedAt, TimeSpan.Zero, null);
-        }
-
-        slot.Intent |= intent;
-        slot.Uncertainty = intent == Intent.Save && Uncertainty > slot.Uncertainty ? Uncertainty : slot.Uncertainty;
-        if (intent == Intent.Save || (slot.Intent & Intent.Save) == 0)
-        {
-            slot.ArrivedAt = Math.Min(slot.ArrivedAt, ArrivedAt);
-        }
-
+        slot.NoteWrite(intent, _command.Arrival);
         return slot;
     }
 
@@ -276,16 +303,18 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
 
     private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
     {
-        slot.HasNamedTtl &= expiresAtMs == slot.ExpiresAtMs;
-        (slot.Change, slot.Value, slot.ExpiresAtMs) = IsOver(expiresAtMs)
-            ? (ChangeKind.Delete, null, 0)
-            : (kind, value, expiresAtMs);
-        slot.DeletedBy = slot.Change == ChangeKind.Delete ? _deletion ??= new(Requester.Origin) : null;
-        slot.DeletedBy?.Keys += 1;
-        slot.AllowsSlack = false;
-        var writtenBytes = slot.Change == ChangeKind.Put ? value?.Size ?? 0 : 0;
-        _writtenBytes += writtenBytes - slot.WrittenBytes;
-        slot.WrittenBytes = writtenBytes;
+        _writtenBytes -= slot.WrittenBytes;
+        if (kind == ChangeKind.Delete || IsOver(expiresAtMs))
+        {
+            (_deletion ??= new(_command.Requester.Origin)).Keys++;
+            slot.Plan(ChangeKind.Delete, value: null, expiresAtMs: 0, _deletion);
+        }
+        else
+        {
+            slot.Plan(kind, value, expiresAtMs);
+        }
+
+        _writtenBytes += slot.WrittenBytes;
         Require(IsOver(expiresAtMs) ? Changes.Deletes : level);
         Cover();
     }
@@ -293,17 +322,12 @@ internal sealed partial class Transaction(SessionService service, long borrowedB
     /// <summary>Drops all that the attempt has read and changed, and gives back its memory.</summary>
     public void Clear()
     {
-        foreach (var slot in _slots.All)
-        {
-            slot.ReleaseValue();
-        }
-
-        _slots = default;
+        _slots.Clear();
         _expected?.Clear();
-        _pages?.Clear();
-        (_flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
-        (_outbox, LazyReads, _commit, Changes) = (null, null, null, Changes.None);
-        _isStale = _hasReadToWrite = _hasPlannedSlack = OnlyPublishes = HasUncheckedReads = CreatesWithoutCondition = false;
+        UsedPages?.Clear();
+        (Flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
+        (UsedOutbox, LazyReads, Changes) = (null, null, Changes.None);
+        IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

@@ -4,42 +4,43 @@ using Holdfast.Sessions;
 namespace Holdfast.Transactions;
 
 /// <summary>What an attempt tells the history of keys, and the watch over users.</summary>
-/// <param name="flushes">The record of each database that the attempt flushes; null for none.</param>
-internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRecord>? flushes, long nowMs)
+internal readonly struct UserNotes(Transaction transaction)
 {
+    private SortedList<int, KeyRecord>? Flushes => transaction.Flushes;
+
     /// <summary>Call this once, when the last attempt has taken effect.</summary>
-    public void NoteServed(ReadOnlySpan<KeySlot> slots, List<Change>? unsentRecords)
+    public void NoteServed(List<Change>? unsentRecords)
     {
-        var users = service.Users;
-        foreach (var slot in slots)
+        var users = transaction.Service.Users;
+        foreach (var slot in transaction.Slots)
         {
             // After a bulk delete or a flush, the users return, and their misses count as losses.
             var write =
                 slot.Deletes && (slot.DeletedBy?.Keys >= KeyRecord.BulkKeys || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
-            if (slot.IsLookedUp || slot.Misses > 0 || write != KeyWrite.None)
+            if (slot.Usage.IsLookedUp || slot.Usage.Misses > 0 || write != KeyWrite.None)
             {
                 KeyUse use = new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired)
                 {
-                    Misses = slot.Misses,
+                    Misses = slot.Usage.Misses,
                     Size = slot.Value?.Size ?? slot.Body.Length,
                 };
-                users.NoteUse(slot.Key, use, slot.Requester, nowMs);
+                users.NoteUse(slot.Key, use, slot.Requester, transaction.NowMs);
             }
         }
 
         unsentRecords?.ForEach(users.AddRecord);
-        if (flushes is not null)
+        if (Flushes is not null)
         {
-            users.NoteFlushed(flushes);
-            service.Keyspace?.Forget();
+            users.NoteFlushed(Flushes);
+            transaction.Service.Keyspace?.Forget();
         }
     }
 
     /// <summary>Returns a history record for each deleted key and flushed database; null for none.</summary>
     public List<Change>? ListRecords(KeySlot[] slots)
     {
-        var history = service.Users;
-        var records = flushes is null ? null : history.PutsOf(flushes);
+        var history = transaction.Service.Users;
+        var records = Flushes is null ? null : history.PutsOf(Flushes);
         foreach (var slot in slots)
         {
             if (slot is { Deletes: true, Change: not ChangeKind.Put, Expired: { } expired })
@@ -49,7 +50,7 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
             }
             else if (slot.DeletedBy is { } deletion)
             {
-                KeyRecord record = new(slot.IsRenamed ? RecordKind.Renamed : RecordKind.Deleted, nowMs)
+                KeyRecord record = new(slot.IsRenamed ? RecordKind.Renamed : RecordKind.Deleted, transaction.NowMs)
                 {
                     By = deletion.Origin,
                     Keys = deletion.Keys,
@@ -62,7 +63,7 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
     }
 
     private static KeyRead ReadOf(KeySlot slot) =>
-        !slot.IsRead || !slot.IsLookedUp ? KeyRead.None
+        !slot.IsRead || !slot.Usage.IsLookedUp ? KeyRead.None
         : slot.Basis is null ? KeyRead.Miss
         : KeyRead.Hit;
 
@@ -72,10 +73,10 @@ internal readonly struct UserNotes(SessionService service, SortedList<int, KeyRe
             ChangeKind.Delete => slot.IsRenamed ? KeyWrite.Rename : KeyWrite.Delete,
             _ when !slot.Stores => KeyWrite.None,
             ChangeKind.Renew => KeyWrite.Renew,
-            _ => (slot.Intent & (Intent.Edit | Intent.Remove)) == 0 || slot.Value?.Kind == EntryKind.Hash
+            _ => !slot.Order.Has(Intent.Edit | Intent.Remove) || slot.Value?.Kind == EntryKind.Hash
                 ? KeyWrite.Save
                 : KeyWrite.Edit,
         };
 
-    private bool IsFlushed(KeySlot slot) => flushes?.ContainsKey(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value) is true;
+    private bool IsFlushed(KeySlot slot) => Flushes?.ContainsKey(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value) is true;
 }

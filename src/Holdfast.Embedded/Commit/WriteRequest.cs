@@ -7,9 +7,8 @@ namespace Holdfast.Embedded.Commit;
 /// The commit thread reads the caller's memory, so a cancellation may complete the task only while the request is in the queue. The first call
 /// of <see cref="TryTake"/> decides: the commit thread takes the request, or the cancellation drops it.
 /// </remarks>
-internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
+internal sealed class WriteRequest(ReadOnlyMemory<Change> changes) : TaskCompletionSource<WriteResult>
 {
-    private readonly TaskCompletionSource<WriteResult> _completion = new();
     private CancellationTokenRegistration _registration;
     private bool _isTaken;
 
@@ -47,7 +46,7 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
     public Task<WriteResult> Begin(CancellationToken cancellationToken)
     {
         _registration = cancellationToken.UnsafeRegister(static (request, token) => ((WriteRequest)request!).Cancel(token), this);
-        return _completion.Task;
+        return Task;
     }
 
     /// <summary>Takes the request for the commit thread. Returns false if the caller has cancelled the request.</summary>
@@ -57,7 +56,7 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
     public void Complete(WriteResult result)
     {
         _registration.Unregister();
-        _completion.SetResult(result);
+        SetResult(result);
     }
 
     /// <summary>Completes a request that was never queued.</summary>
@@ -75,7 +74,7 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes)
         {
             // The caller never continues on the thread that cancels.
             ThreadPool.UnsafeQueueUserWorkItem(
-                static work => work._completion.SetException(new OperationCanceledException(work.token)), (_completion, token), preferLocal: false);
+                static work => work.request.SetException(new OperationCanceledException(work.token)), (request: this, token), preferLocal: false);
         }
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Requests;
 using Holdfast.Transactions.Running;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -32,12 +33,12 @@ internal sealed class EditReplay(SessionService service, IEntryStore store, Sess
         if (logouts.Count > 0)
         {
             using EditReplay replay = new(edited.Transaction.Service, store, key, logouts);
-            await replay.Runner.LockAsync(replay._lockName);
+            await new Recovery(replay).LockAsync(replay._lockName);
             await replay.ServeAsync();
         }
     }
 
-    public override async ValueTask RunAsync()
+    protected override async ValueTask RunCommandAsync()
     {
         var (calls, earlier) = (new PageCalls(store), _version);
         try

@@ -5,7 +5,7 @@ using Holdfast.Move.Old;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 using StackExchange.Redis;
 

@@ -1,7 +1,7 @@
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Move.Remote;
 

@@ -6,6 +6,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Requests;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Redis.Batching;
@@ -19,13 +20,12 @@ namespace Holdfast.Redis.Batching;
 /// it. The price is that a read between two writes fails with them in an outage. And if a batch edits a logged-out key several
 /// times, all edits are dropped, but each reply looks as if the earlier edits had applied.
 /// </remarks>
-internal sealed class Batch : IWork, IDisposable
+internal sealed class Batch : Work
 {
     /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>
     private const int MaxExtraReplyBytes = 256 * 1024;
 
     private readonly ArraySegment<PendingCommand> _commands;
-    private readonly Transaction _transaction;
 
     /// <summary>The index of the command whose method runs or has thrown.</summary>
     private int? _running;
@@ -34,88 +34,70 @@ internal sealed class Batch : IWork, IDisposable
 
     /// <param name="commands">A single one, or some that a <see cref="BatchPlan"/> has accepted.</param>
     /// <param name="isShared">True for the commands of several connections. Their replies do not use the transaction's memory.</param>
-    public Batch(ArraySegment<PendingCommand> commands, WaitingClient client, bool isShared = false)
+    public Batch(ArraySegment<PendingCommand> commands, Transaction transaction, WaitingClient client, bool isShared = false)
+        : base(transaction, client)
     {
-        var (first, sessions) = (commands[0], commands[0].Call.Server.Sessions);
-        (_commands, ArrivedAt) = (commands, first.Call.ArrivedAt);
-        var (isLong, deletes) = (false, false);
+        var (first, deletes) = (commands[0], false);
+        (_commands, CommandCount, ArrivedAt) = (commands, commands.Count, first.Arrival.Latest);
         foreach (var command in commands)
         {
             Invariant.Check(!command.IsFinished);
-            (Bytes, ArrivedAt) = (Bytes + command.Call.Arguments.Size, Math.Min(ArrivedAt, command.Call.ArrivedAt));
-            NeedsReceipts |= command.Call.Client.Dialect.NeedsReceipts;
-            isLong |= command.Call.IsLong;
+            (Bytes, ArrivedAt) = (Bytes + command.Arguments.Size, Math.Min(ArrivedAt, command.Arrival.Latest));
+            NeedsReceipts |= command.Client.Dialect.NeedsReceipts;
+            IsLong |= command.IsLong;
             deletes |= (command.Operation & Operation.Delete) != 0;
         }
 
-        var writesNamedKeys = first.MayWrite && !deletes && BatchPlan.KindOf(first.Call) == BatchKind.Keys;
-        if (isShared || (writesNamedKeys && sessions.Store.Supports(first.Call.Key, Need.Conditions)))
+        var writesNamedKeys = first.CountsAsWrite && !deletes && BatchPlan.KindOf(first) == BatchKind.Keys;
+        if (isShared || (writesNamedKeys && Service.Store.Supports(first.Key, Need.Conditions)))
         {
             Sharing = isShared ? Sharing.Shared : Sharing.Possible;
         }
 
-        Runner = new(sessions, client, this);
-        _transaction = new(sessions, Bytes, Runner)
-        {
-            Relaxation = commands.Count == 1 ? first.Call.Command!.Relaxation : Relaxation.None,
-            IsLong = isLong,
-            UsesFewItems = commands.Count == 1 && first.Call.UsesFewItems,
-            MayWrite = first.MayWrite && first.Call.MayWrite && first.Operation != (Operation.Read | Operation.Delete),
-        };
+        Relaxation = commands.Count == 1 ? first.Command!.Relaxation : Relaxation.None;
+        UsesFewItems = commands.Count == 1 && first.UsesFewItems;
+        MayWrite = first is { CountsAsWrite: true, MayWrite: true, Operation: not (Operation.Read | Operation.Delete) };
     }
 
     public ArraySegment<PendingCommand> Commands => _commands;
 
-    public Runner Runner { get; }
-
-    public long ArrivedAt { get; }
-
-    public int CommandCount => _commands.Count;
-
-    public long Bytes { get; }
-
-    public Sharing Sharing { get; }
-
-    public bool NeedsReceipts { get; }
-
-    public IEnumerable<SessionKey> WrittenKeys =>
-        _commands.Where(command => command.MayWrite && command.Call.MayWrite).SelectMany(command => command.Call.NamedKeys());
+    public override IEnumerable<SessionKey> WrittenKeys =>
+        _commands.Where(command => command.CountsAsWrite && command.MayWrite).SelectMany(command => command.NamedKeys());
 
     /// <summary>The commands of the same connection that wait for a later batch.</summary>
     private ArraySegment<PendingCommand> Behind { get; init; } = ArraySegment<PendingCommand>.Empty;
 
     /// <summary>The batch that these commands of one connection begin with.</summary>
-    public static Batch Next(ArraySegment<PendingCommand> commands)
+    public static Batch Next(ArraySegment<PendingCommand> commands, Transaction transaction)
     {
-        var count = BatchPlan.CountNext(commands[0].Call.Server.Sessions, commands);
-        return new(commands[..count], commands[0].Call.Client.Waiting) { Behind = commands[count..] };
+        var count = BatchPlan.CountNext(transaction.Service, commands);
+        return new(commands[..count], transaction, commands[0].Client.Waiting) { Behind = commands[count..] };
     }
 
     /// <summary>Finishes some commands, or makes the next batch smaller. It throws nothing. The replies last until the batch is disposed.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask ServeAsync(SharedBatches shared)
     {
-        using var runner = Runner;
         if (_commands[0].Span is { } span)
         {
             Activity.Current = span; // the parent of the store's spans
         }
 
-        if (_transaction.IsLong)
+        if (IsLong)
         {
             await Task.Yield();
         }
 
-        var result = await runner.RunAsync(_transaction);
+        var result = await Runner.RunAsync(this);
         if (result is RunResult.Contended(var keys))
         {
             result = await shared.ShareAsync(this, keys);
-            result ??= _commands.Any(command => command.IsFinished) ? null : await runner.RunAsync(_transaction);
+            result ??= _commands.Any(command => command.IsFinished) ? null : await Runner.RunAsync(this);
         }
 
         foreach (var command in _commands)
         {
-            command.HasWaited |= runner.HasWaited;
+            command.HasWaited |= HasWaited;
         }
 
         switch (result)
@@ -130,7 +112,7 @@ internal sealed class Batch : IWork, IDisposable
                 Refuse(save);
                 break;
             case RunResult.NoReceipt:
-                _commands[0].Call.Client.Dialect.NoteReceiptRefused();
+                _commands[0].Client.Dialect.NoteReceiptRefused();
                 Fail(
                     _commands[0],
                     new(OperationException.StorageFailed(Outcome.Unavailable), IsInDoubt: false, IsPermanent: false)
@@ -143,74 +125,70 @@ internal sealed class Batch : IWork, IDisposable
                 Invariant.Check(result is null or RunResult.Split);
                 break;
         }
+
+        Release();
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    async ValueTask IWork.RunAsync()
+    public override async ValueTask RunAsync()
     {
         (_replies, _replyBytes, _running) = (0, 0, null);
         foreach (var command in _commands)
         {
             // An earlier attempt of an EXEC may have selected another database, or planned a subscription.
-            command.Call.Client.Database = command.Database;
-            command.Call.Client.Inbox.DiscardPlan();
-            command.Call.Transaction = _transaction;
-            if (_commands.Count > 1 || command.Call.KeyCount > 1)
+            command.Client.Database = command.Database;
+            command.Client.Inbox.DiscardPlan();
+            command.Transaction = Transaction;
+            if (_commands.Count > 1 || command.KeyCount > 1)
             {
-                command.Call.ExpectKeys();
+                command.ExpectKeys();
             }
         }
 
-        for (; _replies < _commands.Count && _replyBytes < _transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
+        for (; _replies < _commands.Count && _replyBytes < Transaction.HeldBytes + MaxExtraReplyBytes; _replies++)
         {
             var command = _commands[_replies];
-            (_running, _transaction.ArrivedAt, _transaction.Uncertainty) = (
-                _replies,
-                command.Call.ArrivedAt,
-                command.Call.Uncertainty
-            );
-            (_transaction.Requester, _transaction.Running) = (command.Call.Client, command.Operation);
+            _running = _replies;
+            Transaction.BeginCommand(command.Context);
             try
             {
-                (command.Reply, command.Failure) = (await command.Call.Command!.RunAsync(command.Call), null);
-                _transaction.CoverReplies(_replyBytes += command.Reply.Size);
+                (command.Reply, command.Failure) = (await command.Command!.RunAsync(command), null);
+                Transaction.CoverReplies(_replyBytes += command.Reply.Size);
             }
             catch (CommandException error)
             {
                 (command.Reply, command.Failure) = (default, error);
             }
 
-            command.Effect = _transaction.EndCommand();
+            command.Effect = Transaction.EndCommand();
         }
 
         _running = null;
-        if (Behind.Count > 0 && (_transaction.Done & Operation.Delete) != 0)
+        if (Behind.Count > 0 && (Transaction.Done & Operation.Delete) != 0)
         {
             AnnounceSaves();
         }
 
         // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
-        if (Sharing == Sharing.Shared && _commands.Any(command => command.Call.Client.Waiting.HasGivenUp(command.Call.ArrivedAt)))
+        if (Sharing == Sharing.Shared && _commands.Any(command => command.Client.Waiting.HasGivenUp(command.Arrival.Latest)))
         {
             throw new AttemptException(new Attempt.MustSplit());
         }
     }
 
-    public Change[] ListReceipts() =>
+    public override Change[] ListReceipts() =>
         [
             .. _commands[.._replies]
                 .GroupBy(
-                    command => command.Call.Client,
+                    command => command.Client,
                     command =>
-                        _transaction.OnlyPublishes ? Reply.Sequence()
+                        Plan.OnlyPublishes ? Reply.Sequence()
                         : command.Failure is { } error ? Reply.Error(error.Message)
                         : command.Reply
                 )
-                .Select(replies => replies.Key.Dialect.ReceiptOf(replies, replies.Key.IsResp3, _transaction.NowMs))
+                .Select(replies => replies.Key.Dialect.ReceiptOf(replies, replies.Key.IsResp3, Transaction.NowMs))
                 .OfType<Change>(),
         ];
-
-    public void Dispose() => _transaction.Dispose();
 
     private static bool HasEdited(PendingCommand command) =>
         command.Operation.HasFlag(Operation.Write)
@@ -221,9 +199,9 @@ internal sealed class Batch : IWork, IDisposable
     private void AnnounceSaves()
     {
         var saves = Behind.Where(command => !command.IsFinished && command.IsSave);
-        foreach (var key in saves.SelectMany(save => save.Call.NamedKeys()))
+        foreach (var key in saves.SelectMany(save => save.NamedKeys()))
         {
-            _transaction.ExpectSave(key);
+            Transaction.ExpectSave(key);
         }
     }
 
@@ -233,15 +211,15 @@ internal sealed class Batch : IWork, IDisposable
         foreach (var command in _commands.Where(command => _commands.Count == 1 || BelongsToSave(command)))
         {
             command.Fail(Errors.Overtaken());
-            command.Call.Client.Inbox.DiscardPlan();
+            command.Client.Inbox.DiscardPlan();
             command.Effect = new(command.Effect.Done);
-            _transaction.Service.Tombstones.ReportRefused();
+            Service.Tombstones.ReportRefused();
         }
 
         bool BelongsToSave(PendingCommand command) =>
-            command.Call.ArrivedAt <= save.ArrivedAt
-            && (command.Operation.HasFlag(Operation.Write) || command is { Operation: Operation.Delete, Call.KeyCount: 1 })
-            && command.Call.NamedKeys().Contains(save.Key);
+            command.Arrival.Latest <= save.ArrivedAt
+            && (command.Operation.HasFlag(Operation.Write) || command is { Operation: Operation.Delete, KeyCount: 1 })
+            && command.NamedKeys().Contains(save.Key);
     }
 
     private void Finish()
@@ -249,13 +227,13 @@ internal sealed class Batch : IWork, IDisposable
         WaitingClient? client = null;
         foreach (var command in _commands[.._replies])
         {
-            if (client != command.Call.Client.Waiting)
+            if (client != command.Client.Waiting)
             {
-                client = command.Call.Client.Waiting;
-                _transaction.NoteUses(client.Past);
+                client = command.Client.Waiting;
+                NoteUses(client.Past);
             }
 
-            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? _transaction.TakeReservation(command.Reply.Size) : 0;
+            command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? Transaction.TakeReservation(command.Reply.Size) : 0;
             command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
             command.IsFinished = true;
         }
@@ -306,12 +284,12 @@ internal sealed class Batch : IWork, IDisposable
     {
         if (failed.IsInDoubt)
         {
-            command.Call.Client.Waiting.Past.NoteUseOfAny(_transaction.Service.Time);
+            command.Client.Waiting.Past.NoteUseOfAny(Service.Time);
         }
 
         command.Fail(failed.Error);
-        command.Call.Client.Inbox.DiscardPlan();
+        command.Client.Inbox.DiscardPlan();
         (command.IsInDoubt, command.IsPermanentFailure) = (failed.IsInDoubt, failed.IsPermanent);
-        command.Effect = new(_transaction.Done, Written: command.Effect.Written);
+        command.Effect = new(Transaction.Done, Written: command.Effect.Written);
     }
 }

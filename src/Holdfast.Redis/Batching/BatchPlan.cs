@@ -48,21 +48,21 @@ internal sealed class BatchPlan(SessionService sessions)
     /// <remarks>A batch only reads, or it begins and ends with a write. So no other read fails or waits because writes do.</remarks>
     public static int CountNext(SessionService sessions, ReadOnlySpan<PendingCommand> commands)
     {
-        if (commands.Length > 1 && KindOf(commands[0].Call) != BatchKind.Keys)
+        if (commands.Length > 1 && KindOf(commands[0]) != BatchKind.Keys)
         {
             return 1 + commands[1..].ToArray().TakeWhile(command => !command.IsFinished && !command.StartsBatch).Count();
         }
 
         BatchPlan? plan = commands.Length > 1 ? new(sessions) : null;
-        var (count, writes) = (1, commands[0].MayWrite);
-        for (var index = 0; index < commands.Length && (writes || !commands[index].MayWrite); index++)
+        var (count, writes) = (1, commands[0].CountsAsWrite);
+        for (var index = 0; index < commands.Length && (writes || !commands[index].CountsAsWrite); index++)
         {
             if (plan is null || (index > 0 && commands[index].StartsBatch) || !plan.TryAdd(commands[index]))
             {
                 break;
             }
 
-            count = commands[index].MayWrite == writes ? index + 1 : count;
+            count = commands[index].CountsAsWrite == writes ? index + 1 : count;
         }
 
         return count;
@@ -71,27 +71,26 @@ internal sealed class BatchPlan(SessionService sessions)
     /// <summary>Returns false if the command may not join those so far, or must run alone.</summary>
     public bool TryAdd(PendingCommand command)
     {
-        var call = command.Call;
-        if (command.IsFinished || KindOf(call) != BatchKind.Keys || call.KeyCount > MaxKeys)
+        if (command.IsFinished || KindOf(command) != BatchKind.Keys || command.KeyCount > MaxKeys)
         {
             return false;
         }
 
         // Without receipts, a lost commit is sent again only if it does not both read and write a value. So such commands stay apart.
-        var sort = (call.Reads != Reads.Nothing, command.Operation.HasFlag(Operation.Write));
+        var sort = (command.Reads != Reads.Nothing, command.Operation.HasFlag(Operation.Write));
         if ((_sort ??= sort) != sort && !sessions.Store.Supports(Need.Receipts))
         {
             return false;
         }
 
         KeyUse use = new(
-            ReadsValue: call.Reads == Reads.Values,
-            OnlyEdits: call.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
+            ReadsValue: command.Reads == Reads.Values,
+            OnlyEdits: command.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
         );
         var (newKeys, newReadKeys) = (0, 0);
-        for (var index = 0; index < call.KeyCount; index++)
+        for (var index = 0; index < command.KeyCount; index++)
         {
-            var key = call.KeyAt(index);
+            var key = command.KeyAt(index);
             var isKnown = _keys.TryGetValue(key, out var earlier);
 
             // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
@@ -114,9 +113,9 @@ internal sealed class BatchPlan(SessionService sessions)
         }
 
         _readKeys += newReadKeys;
-        for (var index = 0; index < call.KeyCount; index++)
+        for (var index = 0; index < command.KeyCount; index++)
         {
-            var key = call.KeyAt(index);
+            var key = command.KeyAt(index);
             _keys[key] = use with { ReadsValue = use.ReadsValue || _keys.GetValueOrDefault(key).ReadsValue };
         }
 

@@ -53,10 +53,10 @@ internal sealed class Overlap(Dispatcher dispatcher, List<List<PendingCommand>> 
     {
         while (
             lane.SkipWhile(command => command.IsFinished).ToArray() is [{ MustNotOverlap: false }, ..] rest
-            && !lane.Exists(command => command.Call.Client.Dialect.TakesBack(command.Failure))
+            && !lane.Exists(command => command.Client.Dialect.TakesBack(command.Failure))
         )
         {
-            using var batch = Batch.Next(rest);
+            using var batch = Batch.Next(rest, new(dispatcher.Server.Sessions));
             await batch.ServeAsync(dispatcher.Shared);
             KeepResults(batch);
         }
@@ -66,7 +66,7 @@ internal sealed class Overlap(Dispatcher dispatcher, List<List<PendingCommand>> 
     private void KeepResults(Batch batch)
     {
         var onlyReads = batch.Commands.All(command => command.Operation == Operation.Read);
-        var mayReadAgain = onlyReads || batch.Commands is [{ MayWrite: false }];
+        var mayReadAgain = onlyReads || batch.Commands is [{ CountsAsWrite: false }];
         var runsAgain = false;
         foreach (var command in batch.Commands.Where(command => command.IsFinished))
         {

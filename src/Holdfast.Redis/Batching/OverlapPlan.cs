@@ -28,7 +28,7 @@ internal static class OverlapPlan
                 break;
             }
 
-            SessionKey[] keys = [.. command.Call.AllKeys];
+            SessionKey[] keys = [.. command.AllKeys];
             var touched = keys.Where(laneOfKey.ContainsKey).Select(key => laneOfKey[key]).Distinct().ToList();
             var lane = touched.FirstOrDefault() ?? [];
             if (touched.Count > 1 || (failsOver && !StaysRepeatable(lane, command)))
@@ -49,17 +49,17 @@ internal static class OverlapPlan
     }
 
     private static bool MayOverlap(PendingCommand command) =>
-        command is { IsFinished: false, MustNotOverlap: false, Call: { KeyCount: <= MaxKeysOfCommand } call }
-        && BatchPlan.KindOf(call) == BatchKind.Keys
+        command is { IsFinished: false, MustNotOverlap: false, KeyCount: <= MaxKeysOfCommand }
+        && BatchPlan.KindOf(command) == BatchKind.Keys
         && (command.Operation == Operation.Read || command.IsUnconditional);
 
     /// <summary>A failover does not repeat a read or a renewal if a later command may have changed what it would find.</summary>
     private static bool StaysRepeatable(List<PendingCommand> lane, PendingCommand next) =>
-        next.Call.Command!.RepeatOf(next.Call.Arguments) switch
+        next.Command!.RepeatOf(next.Arguments) switch
         {
             Repeat.Freely => true,
             Repeat.Never => false,
             _ when next.Operation == Operation.Write => lane.TrueForAll(earlier => earlier.Operation == Operation.Write),
-            _ => !lane.Exists(earlier => earlier.Call.Command!.Has(Traits.ShowsTtl)),
+            _ => !lane.Exists(earlier => earlier.Command!.Has(Traits.ShowsTtl)),
         };
 }

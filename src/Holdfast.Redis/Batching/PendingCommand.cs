@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Operations;
+using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -8,17 +9,17 @@ using Holdfast.Transactions;
 namespace Holdfast.Redis.Batching;
 
 /// <summary>A client's command, from its admission until its reply is written.</summary>
-/// <param name="started">A timestamp.</param>
-internal sealed class PendingCommand(Call call, long started, Activity? span)
+internal sealed class PendingCommand(Arguments arguments, Client client, RedisServer server) : Call(arguments, client, server)
 {
-    public Call Call => call;
+    /// <summary>The timestamp at which it joined the pipeline.</summary>
+    public long Started { get; private set; }
 
-    public long Started => started;
-
-    public Activity? Span => span;
+    public Activity? Span { get; private set; }
 
     /// <summary>The client's database before the command.</summary>
-    public int Database { get; } = call.Client.Database;
+    public int Database { get; private set; }
+
+    public CommandContext Context => new(Client, Arrival, Operation);
 
     /// <summary>The operation in the command's row. It is None for a queue or a script, which may do anything.</summary>
     public Operation Operation { get; set; }
@@ -57,15 +58,17 @@ internal sealed class PendingCommand(Call call, long started, Activity? span)
     /// <summary>What its reply has reserved in the budget.</summary>
     public long Reserved { get; set; }
 
-    /// <summary>A read whose renewal may fail, as GETEX, does not count: its client needs the value while writes fail.</summary>
-    public bool MayWrite => Operation is not (Operation.Read or (Operation.Read | Operation.Renew));
+    /// <summary>Whether its row allows a change. A read whose renewal may fail, as GETEX, does not count: its client needs the value while writes fail.</summary>
+    public bool CountsAsWrite => Operation is not (Operation.Read or (Operation.Read | Operation.Renew));
 
     /// <summary>True for a write without a condition, such as a plain SET. Only for a command that is not finished.</summary>
-    public bool IsUnconditional =>
-        call.Command!.Has(Traits.Unconditional) && call.Command.IsUnconditionalWith?.Invoke(call) is not false;
+    public bool IsUnconditional => Command!.Has(Traits.Unconditional) && Command.IsUnconditionalWith?.Invoke(this) is not false;
 
     /// <summary>Whether it sets a string or some fields, as a page saves its session.</summary>
-    public bool IsSave => Operation == Operation.Write && IsUnconditional && call.Command!.Has(Traits.Idempotent);
+    public bool IsSave => Operation == Operation.Write && IsUnconditional && Command!.Has(Traits.Idempotent);
+
+    /// <summary>Call this when it joins the pipeline, because the commands before it can select another database.</summary>
+    public void Start(long timestamp, Activity? span) => (Started, Span, Database) = (timestamp, span, Client.Database);
 
     public void Fail(Exception failure) => (Failure, IsFinished) = (failure, true);
 }

@@ -5,6 +5,7 @@ using Holdfast.Redis.Clients;
 using Holdfast.Redis.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Transactions;
 
 namespace Holdfast.Redis.Batching;
 
@@ -17,6 +18,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
 {
     private const int MaxCommands = 128;
 
+    private readonly Transaction _transaction = new(dispatcher.Server.Sessions);
     private PendingCommand[] _commands = new PendingCommand[1];
     private int _count;
     private int _answered;
@@ -32,22 +34,22 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     /// <summary>Whether the unanswered commands write, and all of their writes are plain deletes.</summary>
     public bool OnlyDeletes =>
         Has(static command => command.Operation == Operation.Delete)
-        && !Has(static command => command is { Operation: not Operation.Delete, IsFinished: false, Call.MayWrite: true });
+        && !Has(static command => command is { Operation: not Operation.Delete, IsFinished: false, MayWrite: true });
 
     private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
 
     /// <summary>Whether the commands so far must run before this one is added.</summary>
-    public bool MustRunBefore(Call call) => !IsIdle && BatchPlan.KindOf(call) != BatchPlan.KindOf(_commands[0].Call);
+    public bool MustRunBefore(Call call) => !IsIdle && BatchPlan.KindOf(call) != BatchPlan.KindOf(_commands[0]);
 
-    public void Add(Call call)
+    public void Add(PendingCommand command)
     {
         if (_count == _commands.Length)
         {
             Array.Resize(ref _commands, 2 * _count);
         }
 
-        var command = _commands[_count++] = dispatcher.Begin(call);
-        MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(call) == BatchKind.Alone;
+        dispatcher.Begin(_commands[_count++] = command);
+        MustRun = _count == MaxCommands || command.IsFinished || BatchPlan.KindOf(command) == BatchKind.Alone;
     }
 
     /// <summary>Runs the next batch or overlap, and writes the replies that are then due. It throws nothing.</summary>
@@ -155,13 +157,13 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
             return ValueTask.CompletedTask;
         }
 
-        if (BatchPlan.KindOf(_commands[_answered].Call) == BatchKind.Subscriptions)
+        if (BatchPlan.KindOf(_commands[_answered]) == BatchKind.Subscriptions)
         {
             return SubscribeAsync();
         }
 
         return Overlap.TryPlan(dispatcher, client, Unanswered)?.RunAsync()
-            ?? (batch = Batch.Next(Unanswered)).ServeAsync(dispatcher.Shared);
+            ?? (batch = Batch.Next(Unanswered, _transaction)).ServeAsync(dispatcher.Shared);
     }
 
     /// <summary>Subscriptions touch no key, so they need no transaction.</summary>
@@ -170,14 +172,14 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
         var (commands, limits) = (Unanswered.Where(command => !command.IsFinished).ToList(), dispatcher.Server.Sessions.Limits);
         foreach (var command in commands)
         {
-            if (command.Call.IsLong)
+            if (command.IsLong)
             {
                 await Task.Yield();
             }
 
             try
             {
-                (command.Reply, command.IsFinished) = (await command.Call.Command!.RunAsync(command.Call), true);
+                (command.Reply, command.IsFinished) = (await command.Command!.RunAsync(command), true);
             }
             catch (Exception failure)
             {

@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Requests;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Redis.Batching;
@@ -18,13 +19,13 @@ internal sealed class SharedBatches(SessionService sessions)
     private readonly Dictionary<SessionKey, Group> _open = [];
 
     /// <summary>Waits for the locks, together with others if it can. Afterwards some, all or none of the batch's commands are finished.</summary>
-    /// <returns>As <see cref="Runner.LockAsync"/>.</returns>
+    /// <returns>As <see cref="Recovery.LockAsync"/>.</returns>
     public async Task<RunResult?> ShareAsync(Batch batch, SessionKey[] keys)
     {
         var hot = keys.Length == 1 ? 0 : Array.FindIndex(keys, sessions.Locks.IsTaken);
         if (hot < 0 || Join(keys[hot], batch) is not { } group)
         {
-            return await batch.Runner.LockAsync(keys);
+            return await new Recovery(batch).LockAsync(keys);
         }
 
         if (group.Leader != batch)
@@ -36,15 +37,11 @@ internal sealed class SharedBatches(SessionService sessions)
         try
         {
             // Behind an outage the group dissolves, because each client has its own timeout.
-            var failure = await batch.Runner.LockAsync(keys, skipsOutage: true);
+            var failure = await new Recovery(batch).LockAsync(keys, skipsOutage: true);
             Close(keys[hot], group);
-            if (
-                failure is null
-                && batch.Runner.HoldsLock
-                && group.Members.FindAll(member => !member.Runner.IsStopped) is [_, _, ..] members
-            )
+            if (failure is null && batch.HoldsLock && group.Members.FindAll(member => !member.IsStopped) is [_, _, ..] members)
             {
-                await RunAsync(batch.Runner, members);
+                await RunAsync(batch, members);
             }
 
             return failure;
@@ -55,28 +52,28 @@ internal sealed class SharedBatches(SessionService sessions)
         }
     }
 
-    private async Task RunAsync(Runner leader, List<Batch> members)
+    private async Task RunAsync(Batch leader, List<Batch> members)
     {
         // A doubt is resolved for as long as any client wants its reply.
-        Fence[] fences = [.. members.Select(member => member.Runner.Client.Fence).OfType<Fence>()];
+        Fence[] fences = [.. members.Select(member => member.Client.Fence).OfType<Fence>()];
         WaitingClient clients = new(sessions.Waits, sessions.Limits, leader.Client.Requests, () =>
-            members.TrueForAll(member => member.Runner.IsStopped || member.Runner.Client.HasClosed)
+            members.TrueForAll(member => member.IsStopped || member.Client.HasClosed)
         )
         {
             Fences = fences.Length > 0 ? fences : null,
         };
-        if (members.Exists(member => member.Runner.Client.Past.IsRepeat(member.ArrivedAt)))
+        if (members.Exists(member => member.Client.Past.IsRepeat(member.ArrivedAt)))
         {
             clients.Past.NoteRepeat(sessions.Time);
         }
 
         PendingCommand[] commands = [.. members.SelectMany(member => member.Commands)];
-        using Batch shared = new(commands, clients, isShared: true);
-        leader.PassLockTo(shared.Runner);
+        using Batch shared = new(commands, new(sessions), clients, isShared: true);
+        leader.PassLockTo(shared);
         await shared.ServeAsync(this);
-        foreach (var member in members.Where(member => member.Commands[0].IsInDoubt && shared.Runner.IsStopped))
+        foreach (var member in members.Where(member => member.Commands[0].IsInDoubt && shared.IsStopped))
         {
-            member.Runner.Client.NoteTimeout(member.ArrivedAt);
+            member.Client.NoteTimeout(member.ArrivedAt);
         }
     }
 

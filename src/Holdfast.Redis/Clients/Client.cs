@@ -5,7 +5,7 @@ using Holdfast.Resp;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Transactions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Redis.Clients;
 

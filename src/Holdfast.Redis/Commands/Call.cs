@@ -4,13 +4,14 @@ using Holdfast.Redis.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 using Holdfast.Transactions;
 using Holdfast.Values;
 
 namespace Holdfast.Redis.Commands;
 
 /// <summary>One command of a client: all that its method gets.</summary>
-internal sealed class Call
+internal class Call
 {
     /// <summary>Arguments, or queued commands.</summary>
     private const int ShortWork = 32;
@@ -36,11 +37,8 @@ internal sealed class Call
 
     public RedisServer Server { get; }
 
-    /// <summary>The timestamp at which it reached this instance or its proxy. It is never earlier than the true arrival.</summary>
-    public long ArrivedAt { get; init; }
-
-    /// <inheritdoc cref="Threading.ArrivalTime.Uncertainty"/>
-    public TimeSpan Uncertainty { get; init; }
+    /// <summary>When it reached this instance or its proxy. Only a command that has come from the client has an arrival of its own.</summary>
+    public ArrivalTime Arrival { get; init; }
 
     /// <summary>It is set before the method of the command runs. A command about subscriptions has none outside MULTI.</summary>
     public Transaction Transaction { get; set; } = null!;
@@ -218,7 +216,7 @@ internal sealed class Call
                 nested.ExpectKeys();
             }
 
-            Transaction.Running = operation;
+            Transaction.BeginNestedCommand(operation);
             var reply = await nested.Command!.RunAsync(nested);
             for (var key = 0; key < nested.KeyCount && operation.HasFlag(Operation.Read); key++)
             {

@@ -41,7 +41,7 @@ internal static class ReplicaCommands
     private static async ValueTask<int> PollAsync(Call call, IReplicas replicas, ReplicaCount known, long wanted)
     {
         var (client, time) = (call.Client, call.Server.Sessions.Time);
-        var left = WaitTimeout.Of(call.Arguments, client.Waiting.Timeout) - time.GetElapsedTime(call.ArrivedAt);
+        var left = WaitTimeout.Of(call.Arguments, client.Waiting.Timeout) - time.GetElapsedTime(call.Arrival.Latest);
         using CancellationTokenSource timeout = new(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
         try
         {

@@ -3,7 +3,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 using Holdfast.Threading;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Redis.Proxies;
 

@@ -39,7 +39,11 @@ public sealed class BoundaryTests
 
         ["pages know no transaction"] = new(["Holdfast.Core/Pages/", "Holdfast.Core/Values/"], @"\bTransactions\b"),
         ["a transaction and its runner know no repair, lease or move"] = new(
-            ["Holdfast.Core/Transactions/Transaction.", "Holdfast.Core/Transactions/Running/"],
+            [
+                "Holdfast.Core/Transactions/Transaction.",
+                "Holdfast.Core/Transactions/Running/",
+                "Holdfast.Core/Transactions/Requests/",
+            ],
             @"Repair|Lease|_lease|Remote"
         ),
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Holdfast.Tests.Http;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

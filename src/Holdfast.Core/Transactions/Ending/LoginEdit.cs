@@ -19,7 +19,7 @@ internal abstract class LoginEdit(SessionService service, SessionKey key) : Sing
 
         public List<(string Field, string Value)> Fields { get; private set; } = [];
 
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             var pairs = await ReadHashAsync() is { } hash ? (await hash.SelectAllAsync(0)).Pairs : [];
             Fields = [.. pairs.Select(pair => (TextOf(pair.Field), TextOf(pair.Value)))];
@@ -36,7 +36,7 @@ internal abstract class LoginEdit(SessionService service, SessionKey key) : Sing
 
         public int Removed { get; private set; }
 
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             var hash = await ReadHashAsync();
             Removed = hash is null ? 0 : await hash.RemoveAsync(fields);
@@ -56,7 +56,7 @@ internal abstract class LoginEdit(SessionService service, SessionKey key) : Sing
     {
         private readonly SessionKey _key = key;
 
-        public override async ValueTask RunAsync()
+        protected override async ValueTask RunCommandAsync()
         {
             var seconds = Math.Min((long)LoginKeys.MaxCookieAge.TotalSeconds, Transaction.Service.Limits.CommandLifeSeconds.Most);
             var untilMs = Transaction.NowMs + (seconds * 1000);

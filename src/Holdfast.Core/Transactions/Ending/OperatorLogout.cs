@@ -5,7 +5,7 @@ namespace Holdfast.Transactions.Ending;
 /// <summary>Ends some sessions in one commit. Each counts as a logout of its own, because a bulk delete would raise the alarm.</summary>
 internal sealed class OperatorLogout(SessionService service, SessionKey[] keys) : SingleRequest(service)
 {
-    public override async ValueTask RunAsync()
+    protected override async ValueTask RunCommandAsync()
     {
         foreach (var key in keys)
         {

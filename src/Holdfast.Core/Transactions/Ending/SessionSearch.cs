@@ -34,7 +34,7 @@ internal sealed class SessionSearch(SessionService service, SessionKey[] keys, V
         : value is StringValue whole ? query.Judge(format.Read(whole.Bytes), format)
         : Fit.No;
 
-    public override async ValueTask RunAsync()
+    protected override async ValueTask RunCommandAsync()
     {
         Found.Clear();
         Unjudged = 0;

@@ -58,7 +58,7 @@ internal sealed class FinalLogouts(FinalLogoutOptions options, IEnumerable<Named
         return ReuseOf(slot.Key) switch
         {
             // Only strict mode asks whether the id exists. Without it, the next login could be saved under this id.
-            IdReuse.UnlessChecked when slot.IsLogout => slot.Leaves == TombstoneKind.Operator
+            IdReuse.UnlessChecked when slot.IsLogout => slot.Order.Leaves == TombstoneKind.Operator
                 || slot.Requester.Notes?.CheckedKey == slot.Key.GetHashCode(),
 
             // A page that has found no session cannot bring the old one back. It saves the token that the login form needs.

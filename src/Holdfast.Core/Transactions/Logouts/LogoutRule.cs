@@ -37,7 +37,7 @@ internal static class LogoutRule
     /// <param name="isBatch">True if the slot may hold the writes of several commands. It is then enough that one of them is a save.</param>
     public static bool IsSave(KeySlot slot, bool isBatch) =>
         slot.Change == ChangeKind.Put
-        && (slot.Intent & (isBatch ? Intent.Save : Intent.Save | Intent.Create | Intent.Look)) == Intent.Save;
+        && (slot.Order.Intent & (isBatch ? Intent.Save : Intent.Save | Intent.Create | Intent.Look)) == Intent.Save;
 
     /// <summary>Whether a write is so old that the tombstone of a later logout may have expired. It then fails.</summary>
     public static bool IsTooOld(TimeSpan age) => age.TotalMilliseconds > Tombstone.RetentionMs;

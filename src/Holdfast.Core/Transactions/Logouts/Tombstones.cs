@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
-using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
@@ -97,8 +96,8 @@ internal sealed class Tombstones
     public void NoteWritten(KeySlot slot)
     {
         if (
-            slot is { IsLogout: true, Leaves: not TombstoneKind.Operator }
-            && !slot.Intent.HasFlag(Intent.Unlock)
+            slot is { IsLogout: true, Order.Leaves: not TombstoneKind.Operator }
+            && !slot.Order.Has(Intent.Unlock)
             && IsFinal(slot.Key)
         )
         {
@@ -109,7 +108,7 @@ internal sealed class Tombstones
             }
         }
 
-        if (slot.Change == ChangeKind.Put && (slot.Intent & Intent.Create) != 0 && IsFinal(slot.Key))
+        if (slot.Change == ChangeKind.Put && slot.Order.Has(Intent.Create) && IsFinal(slot.Key))
         {
             Unsaved.Remove(FinalKeyOf(slot.Key));
         }
@@ -136,6 +135,12 @@ internal sealed class Tombstones
     private static SessionKey BuildKeyOfFlush(int database) =>
         RecordFamilies.Tombstone.KeyOf([0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
-    private static byte[] HashOf(in SessionKey key) =>
-        Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span])));
+    private static byte[] HashOf(in SessionKey key)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span], digest);
+        var hex = new byte[2 * digest.Length];
+        Convert.TryToHexStringLower(digest, hex, out _);
+        return hex;
+    }
 }

@@ -1,7 +1,7 @@
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Threading;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Paged;
 
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Paged;
 /// otherwise win each race against another instance, and against a long read.
 /// </summary>
 /// <remarks>The lease only makes the race fair. Commits are correct without it, so it may expire or be lost at any time.</remarks>
-internal sealed class CollectionLease(SessionService service, Runner runner) : IArbiter
+internal sealed class CollectionLease(SessionService service, Request request) : IArbiter
 {
     /// <summary>The first conflict under the local lock can still come from a local write that was on its way.</summary>
     private const int LossesWithout = 2;
@@ -61,7 +61,7 @@ internal sealed class CollectionLease(SessionService service, Runner runner) : I
         Release();
         for (var pauseMs = 1; !await TryTakeAsync(); pauseMs = Math.Min(pauseMs + 1, LongestPauseMs))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), service.Time, runner.Token)
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), service.Time, request.Token)
                 .ConfigureAwait(Continuations.Quietly);
         }
 
@@ -84,13 +84,13 @@ internal sealed class CollectionLease(SessionService service, Runner runner) : I
     private async ValueTask<bool> TryTakeAsync()
     {
         var keys = _wanted.ConvertAll(PageKeys.Lease);
-        if (Array.Exists((await runner.Calls.ReadManyAsync(keys, static (_, _) => false)).Entries, lease => lease is not null))
+        if (Array.Exists((await request.Calls.ReadManyAsync(keys, static (_, _) => false)).Entries, lease => lease is not null))
         {
             return false;
         }
 
         _endsAtMs = service.Store.NowMs + _durationMs;
-        var result = await runner.Calls.CommitOwnAsync([
+        var result = await request.Calls.CommitOwnAsync([
             .. keys.Select(key => new Change(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = _endsAtMs }),
         ]);
         _held = result.Status == StoreStatus.Ok ? _wanted : [];

@@ -1,18 +1,18 @@
 using Holdfast.Pages;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
 
 namespace Holdfast.Transactions.Paged;
 
 /// <summary>The paged collections of a transaction. A collection changes its form only here, just before the commit.</summary>
-internal sealed class TransactionPages(SessionService service, Runner runner, Transaction transaction) : IPageCalls
+internal sealed class TransactionPages(SessionService service, Request request, Transaction transaction) : IPageCalls
 {
     private static readonly WriteResult s_lostPage = WriteResult.Damaged("a page of a collection is missing or outdated");
 
-    private readonly CollectionLease _lease = new(service, runner);
+    private readonly CollectionLease _lease = new(service, request);
 
     private long _pageBytes;
 
@@ -20,7 +20,7 @@ internal sealed class TransactionPages(SessionService service, Runner runner, Tr
 
     private PageContext PageContext => new(this, transaction, service.Pages.Limits, service.Pages.Cache);
 
-    private StoreCalls Calls => runner.Calls;
+    private StoreCalls Calls => request.Calls;
 
     /// <exception cref="AttemptException">This is the first use of the collection since a repair of the store.</exception>
     public EntryValue Open(SessionKey key, in Entry root)
@@ -34,7 +34,7 @@ internal sealed class TransactionPages(SessionService service, Runner runner, Tr
         }
 
         _lease.Opened.Add(collection.Id);
-        runner.Arbiter = _lease;
+        request.Arbiter = _lease;
         return collection.Value;
     }
 
@@ -117,14 +117,13 @@ internal sealed class TransactionPages(SessionService service, Runner runner, Tr
             switch (slot.Value, service.Pages.WantsPages(slot.Value))
             {
                 case (PagedCollection paged, true):
-                    slot.Paged = await StoredCollection.Of(paged).SaveAsync(slot.Key);
-
+                    slot.PlanPages(await StoredCollection.Of(paged).SaveAsync(slot.Key));
                     break;
                 case (PagedCollection paged, false):
-                    slot.Value = await paged.PackAsync(spareBytes: 0);
+                    slot.Keep(await paged.PackAsync(spareBytes: 0));
                     break;
                 case (CollectionValue packed, true) when !slot.OnlyShrinks: // a full disk has no room for the pages
-                    slot.Paged = await SpreadAsync(slot.Key, packed);
+                    slot.PlanPages(await SpreadAsync(slot.Key, packed));
                     break;
             }
         }

@@ -1,54 +1,58 @@
 using Holdfast.Operations;
 using Holdfast.Sessions;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions.Running;
 
-/// <summary>Turns the exceptions and storage errors of one <see cref="Runner"/> into its results, and reports them.</summary>
-internal readonly struct RunFailures(SessionService service, Runner runner)
+/// <summary>Turns the exceptions and storage errors of a work into its results, and reports them.</summary>
+internal static class RunFailures
 {
     /// <summary>A refusal counts only if the values that have caused it are current.</summary>
-    public async Task<Attempt> ConfirmAsync(OperationException limit, Transaction transaction)
+    public static async Task<Attempt> ConfirmAsync(Work work, OperationException limit)
     {
         try
         {
-            return await transaction.CheckReadsAsync() as Attempt.Conflict ?? AttemptOf(limit, transaction);
+            return await work.Transaction.CheckReadsAsync() as Attempt.Conflict ?? AttemptOf(work, limit);
         }
         catch (Exception exception)
         {
-            return AttemptOf(exception, transaction);
+            return AttemptOf(work, exception);
         }
     }
 
-    public Attempt AttemptOf(Exception exception, Transaction transaction)
+    public static Attempt AttemptOf(Work work, Exception exception)
     {
-        var lastCall = transaction.ErrorOf(StoreCalls.Stopped);
+        var lastCall = work.ErrorOf(StoreCalls.Stopped);
         return exception switch
         {
             AttemptException ended => ended.Attempt,
-            OperationCanceledException when runner.Abandoned.IsCancellationRequested => new Attempt.Threw(
+            OperationCanceledException when work.Abandoned.IsCancellationRequested => new Attempt.Threw(
                 OperationException.StorageFailed(Outcome.Unavailable)
             ),
-            OperationCanceledException when runner.Token.IsCancellationRequested => new Attempt.Outage(lastCall),
+            OperationCanceledException when work.Token.IsCancellationRequested => new Attempt.Outage(lastCall),
             DamagedValueException damage => new Attempt.Refused(lastCall with { Result = WriteResult.Damaged(damage.Message) }),
             StoreFailedException failure => Attempt.Of(lastCall with { Result = failure.Result }),
             OperationException limit => new Attempt.Threw(limit),
             var bug => new Attempt.Threw(
-                OperationException.StorageFailed(service.Failures.Faulted(lastCall.Operation, bug, lastCall.Key.RequestId))
+                OperationException.StorageFailed(work.Service.Failures.Faulted(lastCall.Operation, bug, lastCall.Key.RequestId))
             ),
         };
     }
 
-    public RunResult.Failed Fail(StorageError error, bool isInDoubt) =>
+    public static RunResult.Failed Fail(Work work, StorageError error, bool isInDoubt) =>
         new(
-            OperationException.StorageFailed(Report(error), isPermanent: error.Result.IsPermanent && !service.HasLeftPool()),
+            OperationException.StorageFailed(
+                Report(work, error),
+                isPermanent: error.Result.IsPermanent && !work.Service.HasLeftPool()
+            ),
             isInDoubt,
             IsPermanent: !error.Result.IsOutage()
         );
 
     /// <summary>Logs and counts a failure. An outage counts once, and a write that its proxy has cancelled is no storage error.</summary>
-    public Outcome Report(StorageError error) =>
-        (runner.HasWaited && error.Result.IsOutage()) || runner.Client.Fence is { HasStoppedWrite: true }
+    public static Outcome Report(Work work, StorageError error) =>
+        (work.HasWaited && error.Result.IsOutage()) || work.Client.Fence is { HasStoppedWrite: true }
             ? Outcome.Unavailable
-            : service.Failures.Judge(error.Operation, error.Result, error.Key);
+            : work.Service.Failures.Judge(error.Operation, error.Result, error.Key);
 }

@@ -18,11 +18,10 @@ internal abstract record RunResult
     /// <summary>The commands must run in smaller groups. Nothing was applied.</summary>
     public sealed record Split : RunResult;
 
-    /// <summary>The store cannot take the work's receipt, but might take the work without it. Nothing was applied.</summary>
+    /// <inheritdoc cref="Requests.Attempt.NoReceipt"/>
     public sealed record NoReceipt : RunResult;
 
-    /// <summary>A save would undo a later logout, so its request must get an error. Nothing was applied.</summary>
-    /// <param name="ArrivedAt">The timestamp at which that save reached Holdfast.</param>
+    /// <inheritdoc cref="Requests.Attempt.Overtaken"/>
     public sealed record Overtaken(SessionKey Key, long ArrivedAt) : RunResult;
 
     /// <param name="IsInDoubt">Whether the changes may have taken effect all the same.</param>

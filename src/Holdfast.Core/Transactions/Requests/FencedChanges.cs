@@ -1,6 +1,6 @@
 using Holdfast.Sessions;
 
-namespace Holdfast.Transactions;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>Lets a commit depend on the fences of its connections.</summary>
 internal static class FencedChanges

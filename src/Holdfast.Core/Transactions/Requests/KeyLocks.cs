@@ -1,6 +1,6 @@
 using Holdfast.Sessions;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>Locks for transactions that have met a conflict or an outage. Each key has a queue, first come first served. Thread-safe.</summary>
 /// <remarks>

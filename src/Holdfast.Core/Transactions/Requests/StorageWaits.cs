@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Holdfast.Telemetry;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>What all commands that wait for the storage share. docs/internals/design/transactions.md has the reasons. Thread-safe.</summary>
 /// <remarks>New commands do not queue behind the retries, because on Cassandra an outage can concern only some keys.</remarks>

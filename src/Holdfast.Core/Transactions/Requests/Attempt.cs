@@ -2,9 +2,9 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
-/// <summary>How one attempt of a transaction has ended. The <see cref="Runner"/> decides what follows.</summary>
+/// <summary>How one attempt of a transaction has ended. The runner decides what follows.</summary>
 internal abstract record Attempt
 {
     /// <summary>The changes are committed, or there were none.</summary>
@@ -40,10 +40,11 @@ internal abstract record Attempt
     /// <summary>A logout or a disconnect concerns only some commands of a batch. Nothing was applied.</summary>
     public sealed record MustSplit : Attempt;
 
-    /// <inheritdoc cref="RunResult.Overtaken"/>
+    /// <summary>A save would undo a later logout, so its request must get an error. Nothing was applied.</summary>
+    /// <param name="ArrivedAt">The timestamp at which that save reached Holdfast.</param>
     public sealed record Overtaken(SessionKey Key, long ArrivedAt) : Attempt;
 
-    /// <inheritdoc cref="RunResult.NoReceipt"/>
+    /// <summary>The store cannot take the request's receipt, but might take the request without it. Nothing was applied.</summary>
     public sealed record NoReceipt : Attempt;
 
     public static Attempt Of(StorageError error) =>
@@ -59,7 +60,7 @@ internal abstract record Attempt
 /// <param name="Key">Only for the id of its request.</param>
 internal readonly record struct StorageError(StoreOperation Operation, WriteResult Result, SessionKey Key = default);
 
-/// <summary>Ends an attempt in the middle of a command or script. It carries the result to the <see cref="Runner"/>.</summary>
+/// <summary>Ends an attempt in the middle of a command or script. It carries the result to the runner.</summary>
 internal sealed class AttemptException(Attempt attempt) : Exception
 {
     public Attempt Attempt => attempt;

@@ -2,7 +2,7 @@ using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 
-namespace Holdfast.Transactions;
+namespace Holdfast.Transactions.Committing;
 
 /// <summary>Refuses a transaction whose changes need more than the store offers.</summary>
 internal static class CommitNeeds

@@ -2,27 +2,27 @@ using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>Calls the store for one request, once, with the request's deadline and fences.</summary>
-internal readonly struct StoreCalls(SessionService service, Runner runner)
+internal readonly struct StoreCalls(Request request)
 {
     public static WriteResult Stopped { get; } = WriteResult.Unavailable("the command has stopped waiting for the storage");
 
-    private IEntryStore Store => service.Store;
+    private IEntryStore Store => request.Service.Store;
 
     /// <summary>Why the request must not reach the store; null if it may.</summary>
-    private WriteResult? Obstacle => service.Obstacle ?? (runner.IsStopped ? Stopped : null);
+    private WriteResult? Obstacle => request.Service.Obstacle ?? (request.IsStopped ? Stopped : null);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key) =>
-        Obstacle is { } obstacle ? new(EntryResult.Failed(obstacle)) : Store.ReadAsync(key, runner.Token);
+        Obstacle is { } obstacle ? new(EntryResult.Failed(obstacle)) : Store.ReadAsync(key, request.Token);
 
     /// <summary>Returns null for a missing key.</summary>
     /// <exception cref="AttemptException">The read has failed.</exception>
     public Entry? EntryOf(in EntryResult read, in SessionKey key)
     {
         ThrowIfFailed(read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result, key);
-        service.NoteServedRead?.Invoke();
+        request.Service.NoteServedRead?.Invoke();
         return read.Entry;
     }
 
@@ -38,9 +38,9 @@ internal readonly struct StoreCalls(SessionService service, Runner runner)
     {
         var read = Obstacle is { } obstacle
             ? Snapshot.Failed(obstacle)
-            : await Store.ReadManyAsync(keys, wantsValue, runner.Token);
+            : await Store.ReadManyAsync(keys, wantsValue, request.Token);
         ThrowIfFailed(read.Result, keys[0]);
-        service.NoteServedRead?.Invoke();
+        request.Service.NoteServedRead?.Invoke();
         return read;
     }
 
@@ -49,7 +49,7 @@ internal readonly struct StoreCalls(SessionService service, Runner runner)
     public async ValueTask<T> AskAsync<T>(Func<CancellationToken, ValueTask<T>> call, Func<T, WriteResult> resultOf)
     {
         T answer = default!;
-        ThrowIfFailed(Obstacle ?? resultOf(answer = await call(runner.Token)), default);
+        ThrowIfFailed(Obstacle ?? resultOf(answer = await call(request.Token)), default);
         return answer;
     }
 
@@ -57,13 +57,13 @@ internal readonly struct StoreCalls(SessionService service, Runner runner)
         Obstacle is { } obstacle
             ? new(obstacle)
             : Store.CommitAsync(
-                runner.Client.Fences is { } fences ? FencedChanges.Of(Store, changes, fences) : changes,
-                runner.Token
+                request.Client.Fences is { } fences ? FencedChanges.Of(Store, changes, fences) : changes,
+                request.Token
             );
 
     /// <summary>For changes that no client sees. They need no fence, and a doubt about them needs no answer.</summary>
     public async ValueTask<WriteResult> CommitOwnAsync(Change[] changes) =>
-        Obstacle ?? await new RecordStore(Store).CommitAsync(changes, runner.Token);
+        Obstacle ?? await new RecordStore(Store).CommitAsync(changes, request.Token);
 
     private static void ThrowIfFailed(in WriteResult result, in SessionKey key)
     {

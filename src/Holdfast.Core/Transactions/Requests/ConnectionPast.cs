@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Sessions;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>Knows when a connection last used each key. A dropped save must not count as earlier than that. Thread-safe.</summary>
 /// <remarks>
@@ -22,6 +22,9 @@ internal sealed class ConnectionPast
 
     /// <summary>Marks the tombstones of this connection. It is 0 for the HTTP requests, which have no order among them.</summary>
     public long Id { get; private set; }
+
+    /// <summary>A proxy has first sent to another link all requests that have arrived up to this timestamp.</summary>
+    public long RepeatedUpTo => Volatile.Read(ref _repeatedUpTo);
 
     /// <summary>Call this for each new client of the connection.</summary>
     public void DrawId() => Id = Interlocked.Increment(ref s_lastId);
@@ -57,5 +60,5 @@ internal sealed class ConnectionPast
     /// <summary>Notes that a proxy has sent the requests that have arrived so far to another link first.</summary>
     public void NoteRepeat(TimeProvider time) => Volatile.Write(ref _repeatedUpTo, time.GetTimestamp());
 
-    public bool IsRepeat(long arrivedAt) => arrivedAt <= Volatile.Read(ref _repeatedUpTo);
+    public bool IsRepeat(long arrivedAt) => arrivedAt <= RepeatedUpTo;
 }

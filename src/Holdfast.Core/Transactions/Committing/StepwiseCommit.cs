@@ -1,7 +1,8 @@
 using Holdfast.Sessions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Requests;
 
-namespace Holdfast.Transactions.Logouts;
+namespace Holdfast.Transactions.Committing;
 
 /// <summary>The commit of Cassandra, and of a move that forwards: tombstones and sessions in separate calls.</summary>
 /// <remarks>
@@ -12,45 +13,44 @@ namespace Holdfast.Transactions.Logouts;
 /// attempt within the proxy's window. Atomic rows have no timestamps, and would still need the tombstone.
 /// </para>
 /// </remarks>
-internal sealed class StepwiseCommit(SessionService service, Runner runner, KeySlot[] slots, int[] flushed)
-    : Commit(service, runner, slots, flushed)
+internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Commit(request, plan)
 {
-    private bool IsFinalLogout => Tombstones.Exists(slot => slot.Leaves == TombstoneKind.Final);
+    private bool IsFinalLogout => Array.Exists(Guards, guard => guard.Leaves == TombstoneKind.Final);
 
-    public override ValueTask<WriteResult> SendAsync(bool afterConflict)
+    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
     {
         foreach (var slot in Slots)
         {
-            Plan(slot, checksWrite: afterConflict && IsSave(slot) && IsHeldUp(slot));
+            slot.Pin(); // the store can run a last check after the request has timed out
         }
 
-        return Tombstones.Count == 0 ? SendSessionsAsync() : SendInStepsAsync();
+        return Guards.Length == 0 ? SendSessionsAsync() : SendInStepsAsync();
     }
 
     private async ValueTask<WriteResult> SendInStepsAsync()
     {
-        if (!await TryObeyAsync(Tombstones.FindAll(slot => slot.Writes.Length > 0)))
+        if (!await TryObeyAsync(guard => guard.Writes.Length > 0))
         {
             return WriteResult.Exists;
         }
 
-        if (await SendAsync(slot => slot is { IsRemoved: true, Found: not null }) is { Status: not StoreStatus.Ok } notRemoved)
+        if (await SendAsync(guard => guard is { IsRemoved: true, Found: not null }) is { Status: not StoreStatus.Ok } notRemoved)
         {
             return notRemoved;
         }
 
         // A script or MULTI that has read its keys may decide otherwise after a conflict. So its tombstones follow its commit.
-        if (Array.Exists(Slots, slot => slot.Intent.HasFlag(Intent.Look)))
+        if (Array.Exists(Slots, slot => slot.Order.Has(Intent.Look)))
         {
             var committed = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
             return await committed.ThenAsync(
-                async _ => ResultOfLogout(await SendAsync(slot => slot.Leaves is not null)),
-                Runner.Token
+                async _ => ResultOfLogout(await SendAsync(guard => guard.Leaves is not null)),
+                Request.Token
             );
         }
 
-        var left = await SendAsync(slot => slot.Leaves is not null);
-        if (left.IsOutage() && Runner.MayWait)
+        var left = await SendAsync(guard => guard.Leaves is not null);
+        if (left.IsOutage() && Request.MayWait)
         {
             // Other replicas hold the tombstone than the session. If only those are down, the logout does not wait for them.
             if (IsFinalLogout || (await ReadAsync(Slots[0].Key)).IsOutage())
@@ -58,11 +58,11 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
                 return left;
             }
 
-            left = await SendAsync(slot => slot.Leaves is not null);
+            left = await SendAsync(guard => guard.Leaves is not null);
         }
 
         var result = await UndoAfterFinalLogoutAsync(await SendSessionsAsync());
-        return await result.ThenAsync(_ => new(ResultOfLogout(left)), Runner.Token);
+        return await result.ThenAsync(_ => new(ResultOfLogout(left)), Request.Token);
     }
 
     /// <summary>The result of a logout whose delete has succeeded. Only a final one fails for its tombstone, and not on a full disk.</summary>
@@ -77,12 +77,12 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     }
 
     /// <summary>A tombstone can be written twice, so a failure leaves nothing in doubt.</summary>
-    private async ValueTask<WriteResult> SendAsync(Predicate<TombstoneSlot> isDue)
+    private async ValueTask<WriteResult> SendAsync(Predicate<TombstoneGuard> isDue)
     {
-        var changes = Tombstones
-            .FindAll(isDue)
-            .Select(slot => slot.ToChange(Service.Tombstones.FinalTtl) with { Condition = Condition.Always });
-        return changes.ToArray() is [_, ..] due ? await Runner.Calls.CommitAsync(due) with { Resolve = null } : WriteResult.Ok;
+        var changes = Array
+            .FindAll(Guards, isDue)
+            .Select(guard => guard.ToChange(Service.Tombstones.FinalTtl) with { Condition = Condition.Always });
+        return changes.ToArray() is [_, ..] due ? await Request.Calls.CommitAsync(due) with { Resolve = null } : WriteResult.Ok;
     }
 
     private ValueTask<WriteResult> SendSessionsAsync()
@@ -90,7 +90,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         var changes = BuildChanges();
         for (var index = 1; index <= Slots.Length; index++)
         {
-            if (Slots[^index] is { DroppedBy: null } write && IsSave(write))
+            if (Slots[^index] is { DroppedBy: null } write && LogoutRule.IsSave(write, Request.IsBatch))
             {
                 changes[^index] = changes[^index] with
                 {
@@ -99,7 +99,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
             }
         }
 
-        return Runner.Calls.CommitAsync(changes);
+        return Request.Calls.CommitAsync(changes);
     }
 
     /// <summary>Returns null unless a logout has overtaken the write. After a conflict, the next attempt splits or refuses it.</summary>
@@ -110,7 +110,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
         CancellationToken token
     )
     {
-        if (!IsHeldUp(write))
+        if (!CommitFacts.Read(Request).IsHeldUp(write))
         {
             return null;
         }
@@ -124,7 +124,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
 
         var tombstone = Tombstone.Decode(value.ToMemory().Span);
         var verdict = Judge(write, tombstone);
-        if (verdict == Verdict.Drop && !Runner.IsBatch)
+        if (verdict == Verdict.Drop && !Request.IsBatch)
         {
             write.DroppedBy = tombstone.Kind;
             return WriteResult.Ok;
@@ -138,16 +138,16 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
     private async ValueTask<WriteResult> UndoAfterFinalLogoutAsync(WriteResult written)
     {
         foreach (
-            var slot in written.IsConflict()
+            var guard in written.IsConflict()
                 ? []
-                : Tombstones.FindAll(slot => slot is { IsFinal: true, Writes: [{ DroppedBy: null }] })
+                : Array.FindAll(Guards, guard => guard is { IsFinal: true, Writes: [{ DroppedBy: null }] })
         )
         {
-            var step = await ReadAsync(slot.Key);
+            var step = await ReadAsync(guard.Key);
             if (step.Status == StoreStatus.Ok)
             {
-                step = await Runner.Calls.CommitAsync([new(ChangeKind.Delete, slot.Writes[0].Key)]);
-                slot.Writes[0].DroppedBy = step.Status == StoreStatus.Ok && written.Resolve is null ? TombstoneKind.Final : null;
+                step = await Request.Calls.CommitAsync([new(ChangeKind.Delete, guard.Writes[0].Key)]);
+                guard.Writes[0].DroppedBy = step.Status == StoreStatus.Ok && written.Resolve is null ? TombstoneKind.Final : null;
             }
 
             if (written.Status == StoreStatus.Ok && step.Status is not (StoreStatus.Ok or StoreStatus.NotFound))
@@ -163,7 +163,7 @@ internal sealed class StepwiseCommit(SessionService service, Runner runner, KeyS
 
     private async ValueTask<WriteResult> ReadAsync(SessionKey key)
     {
-        var read = await Runner.Calls.ReadAsync(key);
+        var read = await Request.Calls.ReadAsync(key);
         read.Entry?.Value.Dispose();
         return read.Result;
     }

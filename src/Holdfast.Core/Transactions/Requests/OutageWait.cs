@@ -2,7 +2,7 @@ using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Threading;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>What commands hold while they wait for the storage: a deadline, memory in the budget, and at times a permit to retry.</summary>
 internal sealed class OutageWait : IDisposable
@@ -41,10 +41,12 @@ internal sealed class OutageWait : IDisposable
     public bool IsServed { get; set; }
 
     /// <summary>Counts the commands as failed requests, so that alerts do not wait with them. Returns null if the budget has no room.</summary>
-    public static OutageWait? TryBegin(WaitingClient client, IWork work, Operation operation)
+    /// <param name="onlyReads">Reads have permits of their own, because a standby may serve them while writes fail.</param>
+    public static OutageWait? TryBegin(Request request, Operation operation, bool onlyReads)
     {
-        var (commands, reserved, age) = (work.CommandCount, 0L, client.Waits.Time.GetElapsedTime(work.ArrivedAt));
-        var bytes = Math.Min(work.Bytes + ((long)commands * StateBytes), (long)commands * MaxBytesPerCommand);
+        var client = request.Client;
+        var (commands, reserved, age) = (request.CommandCount, 0L, request.Age);
+        var bytes = Math.Min(request.Bytes + ((long)commands * StateBytes), (long)commands * MaxBytesPerCommand);
         if (!client.Limits.Buffers.TryCover(ref reserved, bytes, MaxBytesPerCommand))
         {
             return null;
@@ -55,13 +57,7 @@ internal sealed class OutageWait : IDisposable
             client.Requests?.Count(operation, Outcome.Unavailable, age);
         }
 
-        return new(
-            client,
-            commands,
-            reserved,
-            age < client.Timeout ? client.Timeout - age : TimeSpan.Zero,
-            operation == Operation.Read && !work.WrittenKeys.Any()
-        );
+        return new(client, commands, reserved, age < client.Timeout ? client.Timeout - age : TimeSpan.Zero, onlyReads);
     }
 
     /// <summary>Completes when the commands may try again, or when <see cref="Token"/> is cancelled.</summary>

@@ -1,4 +1,4 @@
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>Helps a work that keeps losing against other instances. The runner's own locks reach only this process.</summary>
 internal interface IArbiter

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Holdfast.Sessions;
-using Holdfast.Transactions.Running;
+using Holdfast.Transactions.Requests;
 using Holdfast.Values;
 
-namespace Holdfast.Transactions;
+namespace Holdfast.Transactions.Committing;
 
 /// <summary>
 /// Applies <c>sessions.renewal_slack</c> and the <see cref="SlackRule"/> to the changes of one attempt. A save of the stored bytes counts as a renewal.
@@ -28,12 +28,12 @@ internal sealed class SlackRenewals
     }
 
     /// <summary>Whether a change may get slack, or may replace an entry that has had some.</summary>
-    public static bool Concern(ReadOnlySpan<KeySlot> slots, SessionService service, long nowMs)
+    public static bool Concern(Transaction transaction)
     {
-        var mayReplaceSlack = MayReplaceSlack(service, nowMs);
-        foreach (var slot in slots)
+        var mayReplaceSlack = MayReplaceSlack(transaction.Service, transaction.NowMs);
+        foreach (var slot in transaction.Slots)
         {
-            if (slot.Stores && (slot.AllowsSlack || slot.SlackOrigin is not null || (mayReplaceSlack && !slot.IsRead)))
+            if (slot.Stores && (slot.Terms.AllowsSlack || slot.SlackOrigin is not null || (mayReplaceSlack && !slot.IsRead)))
             {
                 return true;
             }
@@ -79,9 +79,9 @@ internal sealed class SlackRenewals
 
         foreach (var (slot, stored) in _slots.Zip(_stored))
         {
-            if (slot.Stores && (slot.CopiedSlack ?? (slot.IsRead ? slot.Basis : stored)) is { } earlier)
+            if (slot.Stores && (slot.Terms.CopiedFrom ?? (slot.IsRead ? slot.Basis : stored)) is { } earlier)
             {
-                Plan(slot, earlier, grantMs: slot.CopiedSlack is null ? GrantMsFor(slot, stored) : 0);
+                Plan(slot, earlier, grantMs: slot.Terms.CopiedFrom is null ? GrantMsFor(slot, stored) : 0);
             }
         }
     }
@@ -94,10 +94,10 @@ internal sealed class SlackRenewals
     /// <summary>A lock is created on a condition, and is extended by a script or MULTI that has looked at it. Both leave an intent.</summary>
     private static bool MayRenew(KeySlot slot) =>
         slot
-            is { AllowsSlack: true, ExpiresAtMs: > 0 }
+            is { Terms.AllowsSlack: true, ExpiresAtMs: > 0 }
                 and (
-                    { Change: ChangeKind.Renew, Intent: Intent.None }
-                    or { Change: ChangeKind.Put, Intent: Intent.Save, Value: null or StringValue }
+                    { Change: ChangeKind.Renew, Order.Intent: Intent.None }
+                    or { Change: ChangeKind.Put, Order.Intent: Intent.Save, Value: null or StringValue }
                 );
 
     private static ReadOnlySequence<byte> BytesOf(KeySlot put) => put.Value is StringValue value ? new(value.Bytes) : put.Body;
@@ -126,15 +126,19 @@ internal sealed class SlackRenewals
     {
         var ttlMs = TtlMsOf(slot);
         var keepsExpiry = IsPut(slot) && slot.ExpiresAtMs == earlier.EndsAtMs;
-        (slot.Slack, slot.GrantedTtlSeconds) = (SlackRule.StateAfter(earlier, ttlMs, keepsExpiry), earlier.TtlSeconds);
-        if (grantMs > 0 && slot.Slack != SlackState.Barred && SlackRule.RepeatsTtl(earlier, ttlMs))
-        {
-            slot.Slack = SlackState.Granted;
-            slot.ExpiresAtMs += grantMs;
-        }
+        var state = SlackRule.StateAfter(earlier, ttlMs, keepsExpiry);
+        var isGranted = grantMs > 0 && state != SlackState.Barred && SlackRule.RepeatsTtl(earlier, ttlMs);
+        slot.PlanExpiry(
+            slot.Terms with
+            {
+                Slack = isGranted ? SlackState.Granted : state,
+                GrantedTtlSeconds = earlier.TtlSeconds,
+            },
+            addedMs: isGranted ? grantMs : 0
+        );
     }
 
-    private long? TtlMsOf(KeySlot slot) => slot.HasNamedTtl ? slot.ExpiresAtMs - _transaction.NowMs : null;
+    private long? TtlMsOf(KeySlot slot) => slot.Terms.HasNamedTtl ? slot.ExpiresAtMs - _transaction.NowMs : null;
 
     /// <summary>Returns 0 unless the change is a renewal that may have slack.</summary>
     private long GrantMsFor(KeySlot slot, Entry? entry) =>

@@ -4,7 +4,7 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Threading;
 
-namespace Holdfast.Transactions.Running;
+namespace Holdfast.Transactions.Requests;
 
 /// <summary>The timeout, the cancellation and the fence for all requests of one connection. Thread-safe.</summary>
 /// <param name="requests">Counts the commands that begin to wait. Null for a client that never waits, and that nothing stops.</param>

@@ -1,0 +1,114 @@
+using Holdfast.Sessions;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Paged;
+using Holdfast.Transactions.Requests;
+
+namespace Holdfast.Transactions.Committing;
+
+/// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
+/// <remarks>The guards are conditions of that call. The commit reads the tombstones themselves only after a conflict.</remarks>
+/// <param name="pages">Null for a transaction without paged collections.</param>
+internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, TransactionPages? pages)
+    : Commit(request, plan)
+{
+    /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
+    private const int MaxReceiptBytesInReserve = 256;
+
+    /// <inheritdoc cref="Change.CallerWaits"/>
+    private readonly bool _runnerWaits = plan.Changes > Changes.OptionalRenewals;
+
+    private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
+
+    private bool LeavesTombstones => Array.Exists(Guards, static guard => guard.Leaves is not null);
+
+    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict) =>
+        afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones
+            ? SendWithCareAsync(afterConflict)
+            : Request.Calls.CommitAsync(ListChanges(records: null));
+
+    private async ValueTask<WriteResult> SendWithCareAsync(bool afterConflict)
+    {
+        if (afterConflict && !await TryObeyAsync(static _ => true))
+        {
+            return WriteResult.Exists;
+        }
+
+        var result = await Request.Calls.CommitAsync(ListChanges(UnsentRecords));
+        if (result.Status == StoreStatus.OutOfSpace && OnlyRemoves)
+        {
+            return await SendOnFullDiskAsync(result);
+        }
+
+        UnsentRecords = null;
+        return result;
+    }
+
+    /// <summary>
+    /// Sends only what a logout needs, and lets it use the disk's reserve. If even a final tombstone finds no room, the session
+    /// is still deleted, and <see cref="UnsavedTombstones"/> keeps the tombstone.
+    /// </summary>
+    private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
+    {
+        var hadTombstones = LeavesTombstones;
+        var freesSpace = Flushed.Length > 0 || Array.Exists(Slots, static slot => slot.Change != ChangeKind.Check);
+        var result = Array.Exists(receipts, receipt => !freesSpace || receipt.Value.Length > MaxReceiptBytesInReserve)
+            ? refusal
+            : await SendWithoutAsync(guard => guard.Leaves is not (null or TombstoneKind.Final));
+        if (result.Status == StoreStatus.OutOfSpace && receipts.Length > 0)
+        {
+            refusal = result.Resolve is null ? refusal : result;
+            return refusal.Resolve is null ? throw new AttemptException(new Attempt.NoReceipt()) : refusal;
+        }
+
+        if (result is { Status: StoreStatus.OutOfSpace } && LeavesTombstones)
+        {
+            refusal = result.Resolve is null ? refusal : result;
+            result = await SendWithoutAsync(guard => guard.Leaves is not null);
+        }
+
+        if (hadTombstones && !LeavesTombstones)
+        {
+            result = await result.ThenAsync(NoteMissing, Request.Token);
+        }
+
+        // A refusal in doubt may have taken effect and caused the conflict. A command such as LPOP must then not run again.
+        return result.IsConflict() && refusal.Resolve is not null ? refusal : result;
+
+        ValueTask<WriteResult> NoteMissing(CancellationToken _)
+        {
+            Service.Tombstones.NoteMissing(Slots, refusal);
+            return new(WriteResult.Ok);
+        }
+    }
+
+    private ValueTask<WriteResult> SendWithoutAsync(Predicate<TombstoneGuard> isOmitted)
+    {
+        Guards = Array.FindAll(Guards, guard => !isOmitted(guard));
+        return Request.Calls.CommitAsync(
+            Array.ConvertAll(ListChanges(records: null), change => change with { MayUseDiskReserve = true })
+        );
+    }
+
+    private Change[] ListChanges(List<Change>? records)
+    {
+        var changes = BuildChanges(spare: receipts.Length + Guards.Length + (records?.Count ?? 0));
+        receipts.AsSpan().CopyTo(changes.AsSpan(Flushed.Length + Slots.Length));
+        records?.CopyTo(changes, Flushed.Length + Slots.Length + receipts.Length);
+        for (var index = 1; index <= Guards.Length; index++)
+        {
+            changes[^index] = Guards[^index].ToChange(Service.Tombstones.FinalTtl);
+        }
+
+        if (pages is not null)
+        {
+            changes = [.. changes, .. pages.ListChanges(Slots)];
+        }
+
+        if (changes.Length > 0)
+        {
+            changes[0] = changes[0] with { CallerWaits = _runnerWaits };
+        }
+
+        return changes;
+    }
+}

@@ -1,0 +1,151 @@
+using Holdfast.Sessions;
+using Holdfast.Telemetry.Prefixes;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Transactions.Requests;
+
+namespace Holdfast.Transactions.Committing;
+
+/// <summary>Sends the changes of a <see cref="CommitPlan"/> to the store, and obeys the tombstones that its guards find there.</summary>
+internal abstract class Commit(Request request, in CommitPlan plan)
+{
+    /// <summary>The puts that say how keys have ended; null for none. The history writes those that the commit does not take along.</summary>
+    public List<Change>? UnsentRecords { get; set; }
+
+    protected KeySlot[] Slots { get; } = plan.Slots;
+
+    protected int[] Flushed { get; } = plan.Flushed;
+
+    /// <summary>Those of the plan, with what the store has answered for them.</summary>
+    protected TombstoneGuard[] Guards { get; set; } = plan.Guards;
+
+    protected Request Request => request;
+
+    protected SessionService Service => request.Service;
+
+    /// <summary>Whether each request uses one key. A batch may assume so, because it is split before anything is dropped.</summary>
+    private bool HasSeparateKeys => request.IsBatch || Slots.Length + Flushed.Length == 1;
+
+    /// <summary>True for an MSET on Cassandra. It cannot be refused whole, because its first keys may be stored already.</summary>
+    private bool IsKeyByKey =>
+        !Service.Store.Supports(Need.MultiKeyCommits) && Slots.Count(static slot => slot.Change == ChangeKind.Put) > 1;
+
+    /// <param name="afterConflict">A conflict does not name its key. So the next commit reads its tombstones first.</param>
+    /// <exception cref="AttemptException">A read has failed before any session was changed.</exception>
+    public ValueTask<WriteResult> SendAsync(bool afterConflict)
+    {
+        foreach (ref readonly var guard in Guards.AsSpan())
+        {
+            // A full disk may have refused a final tombstone. This instance then has it in memory.
+            if (
+                guard is { Writes: [var write], IsFinal: true }
+                && !write.Order.Has(Intent.Create | Intent.MoveTo)
+                && Service.Tombstones.Unsaved.Contains(guard.Key)
+            )
+            {
+                write.DroppedBy = TombstoneKind.Final;
+            }
+        }
+
+        return SendChangesAsync(afterConflict);
+    }
+
+    /// <inheritdoc cref="SendAsync"/>
+    protected abstract ValueTask<WriteResult> SendChangesAsync(bool afterConflict);
+
+    protected Verdict Judge(KeySlot save, Tombstone tombstone)
+    {
+        var (facts, arrival) = (CommitFacts.Read(request), save.Order.Arrival);
+        var earliestPlace = Math.Max(arrival.Latest, request.Client.Past.LastUseOf(save.Key));
+
+        // A logout of the same connection has come first, whatever the clocks say.
+        var uncertainty =
+            tombstone.Connection != 0 && tombstone.Connection == facts.Connection ? TimeSpan.Zero : arrival.Uncertainty;
+        var verdict = LogoutRule.Judge(
+            tombstone,
+            facts.Clocks.ArrivalOf(arrival.Latest),
+            save.Dependency == Dependency.None && HasSeparateKeys ? facts.Clocks.ArrivalOf(earliestPlace).LatestMs : null,
+            facts.IsHeldUp(save),
+            uncertainty
+        );
+        return verdict == Verdict.Refuse && IsKeyByKey && uncertainty == TimeSpan.Zero ? Verdict.Drop : verdict;
+    }
+
+    /// <summary>Reads tombstones, and drops the writes that they overrule. Returns false if the commands must run again.</summary>
+    /// <exception cref="AttemptException">A save is refused, or its batch must be split.</exception>
+    protected async ValueTask<bool> TryObeyAsync(Predicate<TombstoneGuard> mustRead)
+    {
+        List<int> places = [.. Enumerable.Range(0, Guards.Length).Where(place => mustRead(Guards[place]))];
+        if (places.Count == 0)
+        {
+            return true;
+        }
+
+        var read = await request.Calls.ReadManyAsync(places.ConvertAll(place => Guards[place].Key), static (_, _) => true);
+        var nowMs = Service.Store.NowMs + Service.Store.State.ClockErrorMs();
+        List<KeySlot> refused = [];
+        foreach (var (index, place) in places.Index())
+        {
+            var guard = Guards[place] = Guards[place].After(read.Entries[index], nowMs);
+            foreach (var write in guard.Found is null || guard.IsRemoved ? [] : guard.Writes)
+            {
+                var verdict = Judge(write, guard.Found!.Value);
+                if (verdict == Verdict.Drop && !(guard.IsFinal && await IsOfGuestAsync(write)))
+                {
+                    write.DroppedBy = guard.Found.Value.Kind;
+                }
+                else if (verdict == Verdict.Refuse)
+                {
+                    refused.Add(write);
+                }
+            }
+        }
+
+        if (refused.Find(write => write.DroppedBy is null) is { } overtaken)
+        {
+            throw new AttemptException(new Attempt.Overtaken(overtaken.Key, overtaken.Order.Arrival.Latest));
+        }
+
+        // The commands of a batch have different arrivals, and see each other's writes. So only a single command is dropped.
+        if (request.IsBatch && Array.Exists(Slots, slot => slot.DroppedBy is not (null or TombstoneKind.Final)))
+        {
+            throw new AttemptException(new Attempt.MustSplit());
+        }
+
+        // To drop the new name of a key would lose its value. In the next attempt, the command finds the tombstone and fails.
+        return !Array.Exists(Slots, slot => slot.DroppedBy is not null && slot.Order.Has(Intent.MoveTo));
+    }
+
+    /// <summary>The flushes, and then one change for each slot.</summary>
+    /// <param name="spare">The number of empty places at the end.</param>
+    protected Change[] BuildChanges(int spare = 0)
+    {
+        var changes = new Change[Flushed.Length + Slots.Length + spare];
+        var count = 0;
+        foreach (var database in Flushed)
+        {
+            changes[count++] = new Change(ChangeKind.Flush, Databases.KeyOf(database, default));
+        }
+
+        foreach (var slot in Slots)
+        {
+            Invariant.Check(slot.Change != ChangeKind.Renew || slot.Basis is not null);
+            Invariant.Check(slot.Change != ChangeKind.Delete || slot.DroppedBy is null); // only a write is ever dropped
+            changes[count++] = slot.ToChange(Service.Store.Supports(slot.Key, Need.Conditions));
+        }
+
+        return changes;
+    }
+
+    /// <summary>Call this after a final tombstone was found. Only a store that writes it together with the delete can tell.</summary>
+    private async ValueTask<bool> IsOfGuestAsync(KeySlot save)
+    {
+        if (!Service.Tombstones.AreAtomic || Service.Tombstones.Final.FindReadOfGuest(save) is not { } checksum)
+        {
+            return false;
+        }
+
+        var read = await request.Calls.ReadManyAsync([save.Key], static (_, _) => true);
+        using var stored = read.Entries[0]?.Value;
+        return stored is not null && Checksum.Of(stored.ToMemory().Span) == checksum;
+    }
+}

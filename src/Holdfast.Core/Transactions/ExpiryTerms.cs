@@ -1,0 +1,25 @@
+using Holdfast.Sessions;
+
+namespace Holdfast.Transactions;
+
+/// <summary>How a client has named the expiry of a key, and what slack the commit gives to that expiry.</summary>
+internal readonly record struct ExpiryTerms
+{
+    /// <summary>True if the last renewal has named a time, and not a TTL.</summary>
+    public bool IsAbsolute { get; init; }
+
+    /// <summary>True if a command of this transaction has named the present expiry as a TTL.</summary>
+    public bool HasNamedTtl { get; init; }
+
+    /// <summary>True if the last command has only asked for a TTL, which <c>sessions.renewal_slack</c> may lengthen.</summary>
+    public bool AllowsSlack { get; init; }
+
+    /// <summary>The entry of another key whose expiry this key has taken over, if that expiry may include slack.</summary>
+    public Entry? CopiedFrom { get; init; }
+
+    /// <inheritdoc cref="Change.Slack"/>
+    public SlackState Slack { get; init; }
+
+    /// <inheritdoc cref="Change.GrantedTtlSeconds"/>
+    public int GrantedTtlSeconds { get; init; }
+}
