@@ -61,6 +61,8 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
             throw new NotSupportedException("Kask's table has only strings, and no flush.");
         }
 
+        change.CheckInvariants();
+        Invariant.Check(change.Fences is null or [_]); // a write has one timestamp, so it can respect only one fence
         (SessionKey key, SessionTtl ttl) = (change.Key, SessionTtl.Until(change.EndsAtMs, NowMs));
         Fence? fence = change.Fences?[0];
         return (change.Kind, change.Condition) switch

@@ -110,6 +110,8 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
 
         ConfigurationRules.ApplyDefaults(loader._options, loader._sources);
         MemoryDefaults.Apply(loader._options, loader._sources, MemoryBudget.OfProcess);
+        loader._options.Move.ReadPassword = loader._options.ReaderOf("move.password");
+        loader._options.Move.ReadSentinelPassword = loader._options.ReaderOf("move.sentinel_password");
         loader.CheckRules();
         loader._options.ForeignPasswordWarning = ForeignPasswords.FindWarning(loader._options, environment);
         var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);

@@ -173,6 +173,13 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// <inheritdoc/>
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
+        foreach (ref readonly Change change in changes.Span)
+        {
+            // Here a broken invariant fails one request. On the commit thread, it would end the process.
+            change.CheckInvariants();
+            Invariant.Check(change.Kind != ChangeKind.Renew || !change.AcceptsAbsence);
+        }
+
         if (changes.Span is [{ Kind: ChangeKind.Renew }, ..] && !cancellationToken.IsCancellationRequested && Renewal.TryApply(changes.Span, NowMs))
         {
             return new ValueTask<WriteResult>(WriteResult.Ok);

@@ -1,5 +1,7 @@
 using Holdfast.Configuration;
 using Holdfast.Move.Old;
+using Holdfast.Pages;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -19,6 +21,7 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     public static Intake Of(LimitsOptions limits, RedisOptions redis, Func<SessionKey, Need, Limitation?> whyUnsupported) =>
         new(whyUnsupported, limits.MaxKeyBytes, redis.MaxValueBytes)
         {
+            Redis = redis,
             DatabaseCount = redis.DatabaseCount,
             Pages =
                 whyUnsupported(default, Need.LargeCollections) is not null ? null
@@ -33,8 +36,18 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     /// <summary>Applies only with <see cref="Pages"/>. An explicit limit only stops growth, because forwarding knows no exact size.</summary>
     public long MostCollectionBytes { get; init; }
 
-    /// <summary>Returns why this instance may not write new pages now, or null.</summary>
-    public Func<Limitation?> WhyNoNewPages { get; init; } = static () => null;
+    /// <summary>Returns why this instance may not write new pages now, or null. The check before a move runs without an instance.</summary>
+    public Func<Limitation?> WhyNoNewPages { get; private init; } = static () => null;
+
+    private RedisOptions Redis { get; init; } = null!;
+
+    /// <summary>The same for a running instance.</summary>
+    /// <param name="store">As clients see it.</param>
+    public Intake Into(IEntryStore store, Roster roster) =>
+        this with
+        {
+            WhyNoNewPages = () => PagePolicy.WhyNoNewPagesIn(store, Redis, roster),
+        };
 
     /// <summary>Larger collections are forwarded item by item, and copied in parts. An entry of .NET's cache never is.</summary>
     public WholeLimit Whole =>

@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 using Holdfast.Messaging;
 using Holdfast.Move.Old;
 using Holdfast.Move.Out;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 
 namespace Holdfast.Move;
@@ -35,18 +36,16 @@ internal sealed class Mover : IAsyncDisposable
     private bool _hasWarned;
 
     /// <exception cref="IOException">A file of <c>move.tls</c> cannot be used.</exception>
-    public Mover(MoveOptions options, Intake intake, IEntryStore store, TimeProvider time, ILogger logger)
+    public Mover(MoveOptions options, Intake intake, IEntryStore store, Roster roster, TimeProvider time, ILogger logger)
     {
         (_store, _time, _logger) = (store, time, logger);
-        _intake = intake;
-        _old = options.From is { } url
-            ? new(RedisUrl.Parse(url), options, _intake.MostValueBytes, () => store.NowMs, time)
-            : null;
+        _old = options.From is { } url ? new(RedisUrl.Parse(url), options, intake.MostValueBytes, () => store.NowMs, time) : null;
         _moving = new(store, _old, intake.DatabaseCount);
+        _intake = intake.Into(_moving, roster);
         _record = new(store, Follow);
         _source = _old is null ? null : new(_old, _record, time, logger);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
-        MoveContext context = new(options, intake, store, _record, () => ReadInstances(), time, logger);
+        MoveContext context = new(options, _intake, store, _record, roster.ReadNames, time, logger);
         _departures = new(context);
         _routes = new(context, _moving, _old, _departures, ChangeOverAsync);
         OldBus = new MoveBus(() => _routes.Bus);
@@ -60,9 +59,6 @@ internal sealed class Mover : IAsyncDisposable
     public IEntryStore Store => _moving;
 
     public IOldBus OldBus { get; }
-
-    /// <inheritdoc cref="MoveContext.ReadInstances"/>
-    public Func<IReadOnlyList<(string Id, string Name)>> ReadInstances { get; set; } = static () => [];
 
     /// <inheritdoc cref="Departures.Begun"/>
     public Task MoveOutBegun => _departures.Begun;

@@ -122,6 +122,15 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
         : EndsAtMs == Basis.EndsAtMs ? Basis.TtlSeconds
         : (int)Math.Clamp((EndsAtMs - nowMs + 500) / 1000, 1, int.MaxValue);
 
+    /// <summary>Each engine calls this before it takes the change. A break would lose data or skip a check, and nobody would notice.</summary>
+    internal void CheckInvariants()
+    {
+        Invariant.Check(Edited is null); // only the old store of a move edits in place, and an engine would store an empty value
+        Invariant.Check(IgnoresUpToMs == 0 || Tombstone.IsKey(Key));
+        Invariant.Check(!IsPrecaution || Kind == ChangeKind.Delete);
+        Invariant.Check(!IsValueImmutable || Value.IsSingleSegment);
+    }
+
     internal ValueTask<WriteResult?> RunLastCheckAsync(IEntryStore store, CancellationToken cancellationToken) =>
         LastCheck?.Invoke(store, Key, cancellationToken) ?? default;
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Frameworks;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Users.History;
 using Holdfast.Users.Losses;
@@ -19,6 +20,8 @@ internal sealed class UserWatch : IUserObserver
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
 
     private readonly IEntryStore _store;
+    private readonly Func<bool> _hasLeftPool;
+    private readonly Roster _roster;
     private readonly TimeProvider _time;
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
@@ -27,10 +30,13 @@ internal sealed class UserWatch : IUserObserver
     private long _endedLogins;
     private long _ticks;
 
+    /// <param name="hasLeftPool">Whether this instance has left its clients to another one.</param>
     /// <param name="seed">Of the sample; null for a random one.</param>
     public UserWatch(
         IEntryStore store,
         SessionServiceOptions options,
+        Func<bool> hasLeftPool,
+        Roster roster,
         IMeterFactory meters,
         TimeProvider time,
         ILogger logger,
@@ -38,6 +44,7 @@ internal sealed class UserWatch : IUserObserver
     )
     {
         (_store, _time, _alarm, Options) = (store, time, new(logger), options);
+        (_hasLeftPool, _roster) = (hasLeftPool, roster);
         History = new(store, options.History, time, logger);
         Flushes = new(History, store, logger, options.Redis.DatabaseCount);
         (Applications, _misses, _inquiry) = (new(History, store), new(History, Flushes), new(store, History, Flushes));
@@ -55,12 +62,6 @@ internal sealed class UserWatch : IUserObserver
     public Applications Applications { get; }
 
     public SessionSample Sample { get; }
-
-    /// <summary>Whether this instance has left its clients to another one.</summary>
-    public Func<bool> HasLeftPool { get; init; } = static () => false;
-
-    /// <summary>Whether an instance that writes no records shares the storage. Null without peers.</summary>
-    public Func<bool>? HasOlderPeer { get; init; }
 
     public UserReport Read() =>
         new(Sample.InUse, Sample.Logins + _begunLogins, Sample.Logouts + _endedLogins, _misses.Read())
@@ -128,7 +129,7 @@ internal sealed class UserWatch : IUserObserver
         var judges = _ticks++ % (Spans.StepMs / (long)s_tick.TotalMilliseconds) == 0;
 
         // A proxy has repeated these reads on the instance that serves now, so no client has lost them.
-        foreach (var session in HasLeftPool() ? Sample.Sessions.Where(one => one.LostRead is { IsProxied: true }) : [])
+        foreach (var session in _hasLeftPool() ? Sample.Sessions.Where(one => one.LostRead is { IsProxied: true }) : [])
         {
             session.LostRead = null;
         }
@@ -140,7 +141,7 @@ internal sealed class UserWatch : IUserObserver
             await _misses.LookUpAsync(cancellationToken);
             await _inquiry.RunAsync(
                 [.. Sample.Sessions],
-                _store.Traits.HasOtherWriters || HasOlderPeer?.Invoke() is true,
+                _store.Traits.HasOtherWriters || _roster.HasPeerWithoutHistory,
                 cancellationToken
             );
             await Applications.TendAsync(cancellationToken);

@@ -22,19 +22,8 @@ internal static class StoreClient
         var (time, logger) = (TimeProvider.System, NullLogger.Instance);
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         HoldfastOptions options = new() { Redis = { MaxValueBytes = MaxValueBytes } };
-        ServiceHealth health = new(requireBackend: false, new Depooling("no such file"), time, logger);
-        health.Probe.Use(store, default);
-        SelfReport report = new(store, health, readIds: null, time, NullLogger.Instance, CancellationToken.None);
-        Doors doors = new(
-            options,
-            store,
-            access: null,
-            health,
-            report,
-            services.GetRequiredService<IMeterFactory>(),
-            time,
-            logger
-        );
+        var meters = services.GetRequiredService<IMeterFactory>();
+        var doors = TestInstance.OpenDoors(options, store, TestInstance.CreateHealth(store, time, logger), meters, time, logger);
 
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();

@@ -40,6 +40,7 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
     /// <summary>Applies a put, a renewal or a delete if its condition holds.</summary>
     public ValueTask<WriteResult> ApplyAsync(Change change, CancellationToken cancellationToken)
     {
+        change.CheckInvariants();
         long began = time.GetTimestamp();
         return _queues.RunAsync(change.Key, async () =>
         {
@@ -220,6 +221,8 @@ internal sealed class AtomicEntries(AtomicTable table, CassandraSessionStore pla
     )
     {
         long version = next.Version!.Value;
+        Invariant.Check(version != row.Version); // otherwise a repeat of this swap would succeed too
+        Invariant.Check(Receipts.Has(next.Receipts, _writer, version)); // otherwise a doubt about it could not be resolved
         while (!await table.SwapAsync(key, row.Version, next, began, cancellationToken))
         {
             AtomicRow found = await table.ReadAsync(key, began, cancellationToken);

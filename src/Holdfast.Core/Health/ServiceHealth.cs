@@ -6,14 +6,14 @@ namespace Holdfast.Health;
 /// <summary>The service's phase, and whether it asks for requests.</summary>
 /// <param name="requireBackend">True to be unready whenever the storage does not answer. Otherwise only the start waits for it: a full disk
 /// must not stop reads.</param>
-internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, TimeProvider time, ILogger logger)
+internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, StorageProbe probe, ILogger logger)
 {
     private volatile ServicePhase _phase = ServicePhase.Starting;
 
     /// <summary>As last logged.</summary>
     private bool _wasStorageReady;
 
-    public StorageProbe Probe { get; } = new(time, logger);
+    public StorageProbe Probe => probe;
 
     /// <summary>It only moves forward.</summary>
     public ServicePhase Phase => _phase;

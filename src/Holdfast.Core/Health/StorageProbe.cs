@@ -9,8 +9,11 @@ namespace Holdfast.Health;
 /// is a read too. On Cassandra, the verdict notices lost nodes seconds later than a read, so the pool and proxies go by reads. One
 /// unreachable key must not keep an instance from starting, so readiness and the status go by the verdict.
 /// </remarks>
-internal sealed class StorageProbe(TimeProvider time, ILogger logger)
+internal sealed class StorageProbe
 {
+    /// <summary>The reason until the storage has been asked.</summary>
+    public const string NotOpenYet = "the store is being opened";
+
     private static readonly TimeSpan s_startingTick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_verdictInterval = TimeSpan.FromSeconds(5);
@@ -20,24 +23,42 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
     private static readonly TimeSpan s_freshRead = TimeSpan.FromMilliseconds(90);
     private static readonly TimeSpan s_shortestHang = TimeSpan.FromMilliseconds(250);
 
-    private IEntryStore? _store;
-    private ProbeRead _idRead = null!;
+    private readonly IEntryStore _store;
+    private readonly Func<StoreHealth> _readMove;
+    private readonly TimeProvider _time;
+    private readonly ProbeRead _idRead;
 
     /// <summary>Null without peers. Then nothing is read unless a proxy asks.</summary>
-    private ProbeRead? _poolRead;
-    private volatile Verdict _verdict = new(StoreHealth.Unhealthy("the store is being opened"));
+    private readonly ProbeRead? _poolRead;
+    private volatile Verdict _verdict = new(StoreHealth.Unhealthy(NotOpenYet));
     private volatile bool _hasAnswered;
     private bool _hasServedRead;
     private long _reportedAnswers;
 
-    /// <summary>What a move demands beside the store's own health. The worse of both counts.</summary>
-    public Func<StoreHealth> ReadMove { get; set; } = () => StoreHealth.Healthy;
+    /// <param name="store">The engine's own, also during a move.</param>
+    /// <param name="readMove">What a move demands beside the store's own health. The worse of both counts.</param>
+    /// <param name="hasPeers">True to read at each tick, so that the instance can leave the pool.</param>
+    /// <param name="routed">In a move in, a read that takes the route of clients; otherwise null.</param>
+    public StorageProbe(
+        IEntryStore store,
+        Func<StoreHealth> readMove,
+        bool hasPeers,
+        ProbeRead? routed,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken stopping
+    )
+    {
+        (_store, _readMove, _time) = (store, readMove, time);
+        _idRead = new(store, RecordFamilies.StorageId.Key, time, logger, stopping);
+        _poolRead = hasPeers ? routed ?? _idRead : null;
+    }
 
     /// <summary>The last verdict. Its reason is for operators only, because it names hosts.</summary>
     public StoreHealth Health => _verdict.Health;
 
     /// <inheritdoc cref="StoreState.LacksPrimary"/>
-    public bool LacksPrimary => _store?.State.LacksPrimary() is true;
+    public bool LacksPrimary => _store.State.LacksPrimary();
 
     /// <summary>The reads of <see cref="RecordFamilies.StorageId"/>.</summary>
     public ReadEvidence Reads => _idRead.Evidence;
@@ -48,21 +69,12 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
         get
         {
             var reads = Reads;
-            var hangs = reads.IsPending && IsHang(time.GetElapsedTime(reads.BeganAt!.Value));
-            return reads.IsAnswered && !IsHang(reads.Latency) && !hangs && ReadMove().CanRead;
+            var hangs = reads.IsPending && IsHang(_time.GetElapsedTime(reads.BeganAt!.Value));
+            return reads.IsAnswered && !IsHang(reads.Latency) && !hangs && _readMove().CanRead;
 
             bool IsHang(TimeSpan latency) => UsualLatency.IsHang(latency, reads.UsualLatency, s_shortestHang);
         }
     }
-
-    /// <summary>Call this before the first request.</summary>
-    /// <param name="store">The engine's own, also during a move.</param>
-    public void Use(IEntryStore store, CancellationToken stopping) =>
-        (_idRead, _store) = (new(store, RecordFamilies.StorageId.Key, time, logger, stopping), store);
-
-    /// <summary>Makes <see cref="RunAsync"/> read at each tick.</summary>
-    /// <param name="routed">In a move in, a read that takes the route of clients; otherwise null.</param>
-    public void ReadForPool(ProbeRead? routed = null) => _poolRead = routed ?? _idRead;
 
     /// <summary>Brings <see cref="Reads"/> up to date. It never fails.</summary>
     public Task RefreshAsync(bool isOutdated = false) => _idRead.RefreshAsync(isOutdated ? TimeSpan.Zero : s_freshRead);
@@ -79,7 +91,7 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
     /// <summary>For the pool's tick: whether a read has succeeded since the last call, and whether the probe still lacks an answer.</summary>
     public (bool HasRead, bool LacksAnswer) TakeProgress()
     {
-        var (reads, move) = (_poolRead!.Evidence, ReadMove());
+        var (reads, move) = (_poolRead!.Evidence, _readMove());
         var hasAnswer = Interlocked.Exchange(ref _reportedAnswers, reads.Answers) != reads.Answers && move.CanRead;
 
         // In a move, the copied sessions can be read although the old store is lost.
@@ -95,7 +107,7 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
     /// <summary>Gets a new verdict within a short time.</summary>
     public async ValueTask<StoreHealth> CheckAsync(CancellationToken cancellationToken = default)
     {
-        using CancellationTokenSource timeout = new(s_verdictTimeout, time);
+        using CancellationTokenSource timeout = new(s_verdictTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
@@ -112,7 +124,7 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
     {
         try
         {
-            return _store is null ? Health : Note(await _store.CheckHealthAsync(cancellationToken));
+            return Note(await _store.CheckHealthAsync(cancellationToken));
         }
         catch (Exception fault) when (fault is not OperationCanceledException)
         {
@@ -128,12 +140,12 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
         while (!stopping.IsCancellationRequested && !checking.IsFaulted)
         {
             _ = _poolRead?.RefreshAsync(s_freshRead);
-            if (checking.IsCompleted && (isStarting || time.GetElapsedTime(checkedAt) >= s_verdictInterval))
+            if (checking.IsCompleted && (isStarting || _time.GetElapsedTime(checkedAt) >= s_verdictInterval))
             {
-                (checkedAt, checking) = (time.GetTimestamp(), CheckAndJudgeAsync());
+                (checkedAt, checking) = (_time.GetTimestamp(), CheckAndJudgeAsync());
             }
 
-            await Task.Delay(isStarting ? s_startingTick : s_tick, time, stopping).ConfigureAwait(Continuations.Quietly);
+            await Task.Delay(isStarting ? s_startingTick : s_tick, _time, stopping).ConfigureAwait(Continuations.Quietly);
         }
 
         await Task.WhenAll(checking, _idRead.Reading, (_poolRead ?? _idRead).Reading);
@@ -149,7 +161,8 @@ internal sealed class StorageProbe(TimeProvider time, ILogger logger)
         }
     }
 
-    private StoreHealth WithMove(StoreHealth engine) => engine.CanRead && ReadMove() is { IsHealthy: false } move ? move : engine;
+    private StoreHealth WithMove(StoreHealth engine) =>
+        engine.CanRead && _readMove() is { IsHealthy: false } move ? move : engine;
 
     private StoreHealth Note(StoreHealth engine)
     {

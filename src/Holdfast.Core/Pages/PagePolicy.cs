@@ -1,6 +1,7 @@
 using Holdfast.Configuration;
 using Holdfast.Limiting;
 using Holdfast.Operations;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -12,7 +13,7 @@ namespace Holdfast.Pages;
 /// Version 0.4 answers a root with an error, and never as a missing key. So an instance creates no pages while the list of
 /// instances has one of that version. A large collection that 0.4 has written gets its pages at its next write.
 /// </remarks>
-internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits limits)
+internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Roster roster, Limits limits)
 {
     private static readonly Limitation s_noPages = new(
         "this storage keeps a collection in one entry",
@@ -31,13 +32,13 @@ internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits
 
     public PageCache Cache { get; } = new();
 
-    /// <summary>Whether all instances on the storage are known to read pages.</summary>
-    public Func<bool> AllPeersReadPages { get; set; } = static () => true;
+    private Limitation? WhyNoNewPages => WhyNoNewPagesIn(store, options, roster);
 
-    public Limitation? WhyNoNewPages =>
+    /// <summary>Returns why an instance may not write new pages now, or null.</summary>
+    public static Limitation? WhyNoNewPagesIn(IEntryStore store, RedisOptions options, Roster roster) =>
         store.Capabilities.PageOwners is null ? s_noPages
         : options.PageBytes == 0 ? s_turnedOff
-        : AllPeersReadPages() ? null
+        : roster.AllReadPages ? null
         : s_olderPeer;
 
     /// <summary>Whether the next write of a value stores it in pages.</summary>

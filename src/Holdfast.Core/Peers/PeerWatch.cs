@@ -13,14 +13,14 @@ internal sealed class PeerWatch : IDisposable
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_listInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_signOffTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_firstRoundTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PoolRule _rule = new();
+    private readonly Roster _roster;
     private readonly InstanceRow _own;
+    private readonly Func<bool> _readClientsFail;
     private readonly bool _mayLeave;
     private readonly IEntryStore _store;
     private readonly InstanceList _list;
@@ -28,29 +28,31 @@ internal sealed class PeerWatch : IDisposable
     private readonly ServiceHealth _health;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private volatile Listed _listed = new([], 0, HasOwn: false);
-    private volatile Peer[] _peers = [];
     private volatile bool _clientsFail;
     private bool _isListed;
 
     /// <summary>The clock of the rule. It counts ticks, so that a pause of this process does not look like an outage.</summary>
     private TimeSpan _now;
 
+    /// <param name="roster">Of a shared storage.</param>
     /// <param name="mayLeave"><c>readiness.leave_pool</c>.</param>
     /// <param name="store">As requests see it.</param>
+    /// <param name="readClientsFail">For <see cref="PeerAnswer.ClientsFail"/>. Only local failures count, or two peers would keep each other degraded.</param>
     public PeerWatch(
-        InstanceRow own,
+        Roster roster,
         bool mayLeave,
         IEntryStore store,
         ServiceHealth health,
+        Func<bool> readClientsFail,
         IMeterFactory meters,
         TimeProvider time,
         ILogger logger
     )
     {
-        (_own, _mayLeave, _store, _health, _time, _logger) = (own, mayLeave, store, health, time, logger);
+        (_roster, _own, _readClientsFail) = (roster, roster.Own!, readClientsFail);
+        (_mayLeave, _store, _health, _time, _logger) = (mayLeave, store, health, time, logger);
         _list = new InstanceList(store);
-        _client = new PeerClient(own.Id, time);
+        _client = new PeerClient(_own.Id, time);
         var meter = meters.Create(RequestMetrics.MeterName);
         _ = meter.CreateObservableGauge(
             "holdfast_left_pool",
@@ -60,36 +62,21 @@ internal sealed class PeerWatch : IDisposable
         );
         _ = meter.CreateObservableGauge(
             "holdfast_peers_unreachable",
-            () => _peers.Count(peer => peer is { State: PeerState.Unreachable, IsRetired: false }),
+            () => roster.Peers.Count(peer => peer is { State: PeerState.Unreachable, IsRetired: false }),
             null,
             "Other instances on the same storage that do not answer this one."
         );
     }
 
-    /// <summary>The source of <see cref="PeerAnswer.ClientsFail"/>. Only local failures count, or two peers would keep each other degraded.</summary>
-    public Func<bool> ReadClientsFail { get; set; } = () => false;
-
-    public ListedIds ReadIds()
-    {
-        var listed = _listed;
-        var isRecent = _store.NowMs - listed.AtMs <= 3 * s_listInterval.TotalMilliseconds;
-        return new(_own.Id, Array.ConvertAll(listed.Rows, row => row.Id), listed.HasOwn, isRecent);
-    }
-
     public PeerAnswer Answer() => new(_own.Id, _own.Place, ReadOwnState()) { ClientsFail = _clientsFail };
 
     /// <summary>This instance first, then its peers, except the retired ones.</summary>
-    public IReadOnlyList<Peer> Read() =>
-        [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _peers.Where(peer => !peer.IsRetired)];
-
-    /// <summary>The rows of <see cref="Read"/> whose instances may still run. Null until the peers are known.</summary>
-    public IReadOnlyList<InstanceRow>? ReadRows() =>
-        _firstRound.Task.IsCompleted ? [.. Read().Where(peer => peer.State != PeerState.Gone).Select(peer => peer.Row)] : null;
+    public IReadOnlyList<Peer> Read() => [new(_own, ReadOwnState()) { ClientsFail = _clientsFail }, .. _roster.Current];
 
     /// <summary>Waits briefly until the listed peers have been asked once. Just after the start, a dead one would go unnoticed.</summary>
     public async Task WaitForFirstRoundAsync(CancellationToken cancellation) =>
-        await _firstRound
-            .Task.WaitAsync(s_firstRoundTimeout, _time, cancellation)
+        await _roster
+            .FirstRound.WaitAsync(s_firstRoundTimeout, _time, cancellation)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Runs until the service stops.</summary>
@@ -98,7 +85,7 @@ internal sealed class PeerWatch : IDisposable
             ("pool", stopping => RepeatAsync(Judge, () => s_tick, stopping)),
             ("instance list", StayListedAsync),
             ("peers", stopping =>
-                RepeatAsync(AskAsync, () => CanRead() && _firstRound.Task.IsCompleted ? s_askInterval : s_tick, stopping)
+                RepeatAsync(AskAsync, () => CanRead() && _roster.FirstRound.IsCompleted ? s_askInterval : s_tick, stopping)
             ),
         ];
 
@@ -109,7 +96,7 @@ internal sealed class PeerWatch : IDisposable
     {
         try
         {
-            await RepeatAsync(ListAsync, () => _isListed ? s_listInterval : s_tick, stopping);
+            await RepeatAsync(ListAsync, () => _isListed ? Roster.ListInterval : s_tick, stopping);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
@@ -185,23 +172,22 @@ internal sealed class PeerWatch : IDisposable
     {
         if (await _list.UpdateAsync(rows => InstanceList.Renew(rows, _own, !_isListed, _store.NowMs), stopping) is { } listed)
         {
-            _listed = new([.. listed.Where(row => row.Id != _own.Id)], _store.NowMs, listed.Exists(row => row.Id == _own.Id));
-            _isListed |= _listed.HasOwn;
+            _roster.Listed = new(
+                [.. listed.Where(row => row.Id != _own.Id)],
+                _store.NowMs,
+                listed.Exists(row => row.Id == _own.Id)
+            );
+            _isListed |= _roster.Listed.HasOwn;
         }
     }
 
     private async Task AskAsync(CancellationToken stopping)
     {
         // Once a round and not in Answer, because anybody can ask for an answer.
-        _clientsFail = ReadClientsFail();
-        var (listed, before) = (_listed, _peers.ToLookup(peer => peer.Row.Id));
+        _clientsFail = _readClientsFail();
+        var (listed, before) = (_roster.Listed, _roster.Peers.ToLookup(peer => peer.Row.Id));
         var peers = await Task.WhenAll(listed.Rows.Select(AskOneAsync));
-        _peers =
-        [
-            .. peers
-                .OrderBy(peer => peer.Row.Machine, StringComparer.Ordinal)
-                .ThenBy(peer => peer.Row.Address, StringComparer.Ordinal),
-        ];
+        _roster.NoteAnswers(peers);
         lock (_lock)
         {
             _rule.PeersAnswered([.. peers.Select(peer => peer.State)], _now);
@@ -209,7 +195,7 @@ internal sealed class PeerWatch : IDisposable
 
         if (listed.AtMs > 0)
         {
-            _firstRound.TrySetResult();
+            _roster.NoteFirstRound();
         }
 
         async Task<Peer> AskOneAsync(InstanceRow row) =>
@@ -217,7 +203,4 @@ internal sealed class PeerWatch : IDisposable
                 ? new(row, answer.State, url) { ClientsFail = answer.ClientsFail }
                 : Peer.Silent(row, before[row.Id].FirstOrDefault(), listed.AtMs, _store.NowMs);
     }
-
-    /// <summary>The rows of the peers, and when they were read.</summary>
-    private sealed record Listed(InstanceRow[] Rows, long AtMs, bool HasOwn);
 }

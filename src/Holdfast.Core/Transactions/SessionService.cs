@@ -4,12 +4,14 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
 using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Pages;
 using Holdfast.Pages.Repair;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Prefixes;
@@ -22,99 +24,114 @@ namespace Holdfast.Transactions;
 
 /// <summary>The store, and all that the requests of both listeners share. Each request of a client goes through a <see cref="Running.Runner"/>.</summary>
 /// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
-/// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
-internal sealed class SessionService(
-    SessionServiceOptions options,
-    IEntryStore store,
-    IMeterFactory meters,
-    TimeProvider time,
-    ILogger logger,
-    IUserObserver users
-)
+internal sealed class SessionService
 {
     private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
 
+    private readonly SessionServiceOptions _options;
+    private readonly ServiceHealth _health;
     private long _commits;
 
-    public IEntryStore Store => store;
+    /// <param name="oldBus">Passes messages through the old store of a move. Null if there can be no move.</param>
+    /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
+    public SessionService(
+        SessionServiceOptions options,
+        IEntryStore store,
+        ServiceHealth health,
+        Roster roster,
+        IUserObserver users,
+        IOldBus? oldBus,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
+    {
+        (_options, _health, Store, Users, Time, Logger) = (options, health, store, users, time, logger);
+        Limits = new(options.Limits, options.Redis, meters);
+        Waits = new(options.Redis.StorageWait, meters, time);
+        ClientWithoutWait = new(Waits, Limits, requests: null, hasClosed: () => false);
+        Failures = new(meters, logger);
+        Refusals = new(meters, time, logger);
+        Writers = new(time);
+        Prefixes = PrefixMetrics.Register(meters, new([.. options.SessionKeys.OwnPrefixes], time));
+        DefaultLife = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
+        UnlistedWarning = new(time);
+        Keyspace = store.Capabilities.Listing is { } listing
+            ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
+            : null;
+        Tombstones = new(options, store, meters, time, logger);
+        Pages = new(options.Redis, store, roster, Limits);
+        Repaired = new(store, logger);
+        Broker = new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, oldBus) { Users = users };
+    }
 
-    public TimeProvider Time => time;
+    public IEntryStore Store { get; }
 
-    public ILogger Logger => logger;
+    public TimeProvider Time { get; }
 
-    public Limits Limits { get; } = new(options.Limits, options.Redis, meters);
+    public ILogger Logger { get; }
+
+    public Limits Limits { get; }
 
     /// <summary>While it is true, requests fail at once, so that their clients go to another instance.</summary>
-    public Func<bool> HasLeftPool { get; init; } = () => false;
-
-    /// <summary>Is called after each read that the storage has answered.</summary>
-    public Action? NoteServedRead { get; init; }
+    public bool HasLeftPool => _health.LeftPool is not null;
 
     /// <summary>Whether clients may flush a database. The operator always may.</summary>
-    public bool AllowsFlush { get; } = options.Redis.AllowsFlush;
+    public bool AllowsFlush => _options.Redis.AllowsFlush;
 
     /// <inheritdoc cref="RedisOptions.RenamedCommands"/>
-    public IReadOnlyDictionary<string, string> RenamedCommands { get; } = options.Redis.RenamedCommands;
+    public IReadOnlyDictionary<string, string> RenamedCommands => _options.Redis.RenamedCommands;
 
     /// <summary><c>redis.idle_timeout</c>, for clients that ask for it.</summary>
-    public TimeSpan IdleTimeout { get; } = options.Redis.IdleTimeout;
+    public TimeSpan IdleTimeout => _options.Redis.IdleTimeout;
 
     /// <summary>Clients can use the databases from 0 to one less than this.</summary>
-    public int DatabaseCount { get; } = options.Redis.DatabaseCount;
+    public int DatabaseCount => _options.Redis.DatabaseCount;
 
-    public StorageWaits Waits { get; } = new(options.Redis.StorageWait, meters, time);
+    public StorageWaits Waits { get; }
 
     public ReportedSlack ReportedSlack { get; } = new();
 
     /// <summary>The client of all HTTP requests.</summary>
-    public WaitingClient ClientWithoutWait => field ??= new(Waits, Limits, requests: null, hasClosed: () => false);
+    public WaitingClient ClientWithoutWait { get; }
 
     /// <summary>Why no request may reach the store; null if they may.</summary>
-    public WriteResult? Obstacle => HasLeftPool() ? s_leftPool : null;
+    public WriteResult? Obstacle => HasLeftPool ? s_leftPool : null;
 
-    public StorageFailures Failures { get; } = new(meters, logger);
+    public StorageFailures Failures { get; }
 
-    public Refusals Refusals { get; } = new(meters, time, logger);
+    public Refusals Refusals { get; }
 
-    public RecentWriters Writers { get; } = new(time);
+    public RecentWriters Writers { get; }
 
-    public PrefixCounts Prefixes { get; } = PrefixMetrics.Register(meters, new([.. options.SessionKeys.OwnPrefixes], time));
+    public PrefixCounts Prefixes { get; }
 
-    public DefaultLife DefaultLife { get; } = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
+    public DefaultLife DefaultLife { get; }
 
     /// <summary>For the warning that a list leaves out keys, which each of its pages would give.</summary>
-    public OnceAMinute UnlistedWarning { get; } = new(time);
+    public OnceAMinute UnlistedWarning { get; }
 
     /// <summary>Null for a store that cannot count its keys.</summary>
-    public KeyspaceCounts? Keyspace { get; } =
-        store.Capabilities.Listing is { } listing
-            ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
-            : null;
+    public KeyspaceCounts? Keyspace { get; }
 
-    public Tombstones Tombstones { get; } = new(options, store, meters, time, logger);
+    public Tombstones Tombstones { get; }
 
-    public IUserObserver Users => users;
+    public IUserObserver Users { get; }
 
-    public SessionKeyOptions SessionKeys => options.SessionKeys;
+    public SessionKeyOptions SessionKeys => _options.SessionKeys;
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
-    public IKeyListing? Listing => store.Capabilities.Listing ?? store.Capabilities.SlowListing;
+    public IKeyListing? Listing => Store.Capabilities.Listing ?? Store.Capabilities.SlowListing;
 
-    /// <remarks>The start asks for it first, before any request can.</remarks>
-    public PagePolicy Pages => field ??= new(options.Redis, store, Limits);
+    public PagePolicy Pages { get; }
 
-    public RepairedCollections Repaired { get; } = new(store, logger);
+    public RepairedCollections Repaired { get; }
 
     public KeyLocks Locks { get; } = new();
 
     public Watches Watches { get; } = new();
 
-    /// <remarks>The start asks for it first, before any request can.</remarks>
-    public Broker Broker =>
-        field ??= new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, OldBus) { Users = users };
-
-    /// <summary>Passes messages through the old store of a move. Null without <c>move.from</c>.</summary>
-    public IOldBus? OldBus { private get; init; }
+    public Broker Broker { get; }
 
     /// <summary>The successful commits of both listeners since the start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
@@ -157,7 +174,7 @@ internal sealed class SessionService(
         ArrivalTime? arrival = null,
         IPAddress? client = null
     ) =>
-        new SingleRequest.Write(this, key, value, ttl ?? options.Service.DefaultTtl, condition, arrival)
+        new SingleRequest.Write(this, key, value, ttl ?? _options.Service.DefaultTtl, condition, arrival)
         {
             Remote = client,
         }.ServeAsync();
@@ -178,7 +195,7 @@ internal sealed class SessionService(
             return served.Value.TtlSecondsLeft;
         }
 
-        var nowMs = store.NowMs;
+        var nowMs = Store.NowMs;
         return SessionTtl.Until(ReportedSlack.Report(served, nowMs), nowMs).Seconds;
     }
 
@@ -193,7 +210,7 @@ internal sealed class SessionService(
         var mayKeepExpiry =
             ttl.IsNever
             || (served.Slack == SlackState.Granted && served.TtlSeconds == ttl.Seconds)
-            || !store.Supports(key, Need.Conditions);
+            || !Store.Supports(key, Need.Conditions);
         if (!mayKeepExpiry || !ttl.IsMetBy(value.TtlSecondsLeft))
         {
             await new SingleRequest.Renew(this, key, served, ttl) { Remote = client }.ServeAsync();
@@ -207,7 +224,7 @@ internal sealed class SessionService(
         Invariant.Check(Databases.DatabaseOf(change.Key.Utf8.Span) is null);
         try
         {
-            var result = Obstacle ?? await store.CommitOneAsync(change, CancellationToken.None);
+            var result = Obstacle ?? await Store.CommitOneAsync(change, CancellationToken.None);
             if (result.Status == StoreStatus.Ok)
             {
                 Interlocked.Increment(ref _commits);
@@ -220,6 +237,9 @@ internal sealed class SessionService(
             return Failures.Faulted(StoreOperation.Write, fault, change.Key.RequestId);
         }
     }
+
+    /// <summary>Call this after each read that the storage has answered.</summary>
+    public void NoteServedRead() => _health.Probe.NoteServedRead();
 
     /// <summary>Call this after the commit of a transaction, and before its replies.</summary>
     public void NoteCommitted(KeySlot[] slots)

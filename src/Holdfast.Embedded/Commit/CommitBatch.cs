@@ -335,6 +335,7 @@ internal sealed class CommitBatch(
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
         long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
+        Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
         EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, isImmutable: !isWritten);
         if (endsAtMs > nowMs)

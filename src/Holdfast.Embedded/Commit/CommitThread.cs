@@ -133,6 +133,7 @@ internal sealed class CommitThread(
             return;
         }
 
+        Invariant.Check(_decided.Count == 0 && batch.Records.Count == 0); // nothing is left of an earlier batch
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (WriteRequest request in _taken)
         {
@@ -247,6 +248,8 @@ internal sealed class CommitThread(
 
     private void Acknowledge(WriteResult? failure)
     {
+        Invariant.Check(batch.Records.Count == 0); // readers see the batch before any client hears of it
+        Invariant.Check(failure is null || recovery.Fault is not null); // after a failure, the next write waits for a new journal
         if (failure?.Status == StoreStatus.OutOfSpace && _decided.Exists(request => request.OnlyDeletes) && reserve.TryRelease())
         {
             _taken.AddRange(_decided.Where(request => request.OnlyDeletes));

@@ -1,5 +1,6 @@
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.RocksDb;
+using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Embedded.Journaling;
@@ -74,7 +75,10 @@ internal sealed class Journal : IDisposable
     /// <inheritdoc cref="JournalFile.Append" path="/param"/>
     public void Append(List<JournalRecord> records, bool sync)
     {
-        _file!.Append(records, sync);
+        Invariant.Check(_file is not null); // a failure needs a restart
+        Invariant.Check(Recent.Active.FileEnd == _file.End); // each earlier frame has ended well
+        Invariant.Check(Merged < Recent.Active.Number); // a start would skip the frames of a merged generation
+        _file.Append(records, sync);
         Recent.Active.FileEnd = _file.End;
     }
 
@@ -164,6 +168,8 @@ internal sealed class Journal : IDisposable
 
     private void Begin(JournalHeader header)
     {
+        Invariant.Check(header.Generation == Recent.Active.Number + 1);
+        Invariant.Check(IsPreviousMerged); // the new generation overwrites the file of that one
         _file = JournalFile.Begin(_folder.FileOf(header.Generation), header, _fullBytes);
         Recent.Begin(new Generation(header.Generation));
     }
@@ -172,6 +178,7 @@ internal sealed class Journal : IDisposable
     {
         if (generation.Number > _mark.Generation)
         {
+            Invariant.Check(generation.Number == _mark.Generation + 1); // the mark vouches for all earlier generations
             _mark = Merge.Run(generation, database, _mark);
             Volatile.Write(ref _merged, generation.Number);
         }

@@ -1,3 +1,4 @@
+using Holdfast.Sessions;
 using Holdfast.Systems;
 using Microsoft.Win32.SafeHandles;
 
@@ -68,6 +69,9 @@ internal sealed class JournalFile : IDisposable
     public void Append(List<JournalRecord> records, bool sync)
     {
         long end = _end + FrameWriter.BytesFor(records);
+        Invariant.Check(records.Count > 0);
+        Invariant.Check(_end % Sector.PageBytes == 0 && end % Sector.PageBytes == 0); // no frame rewrites a page of an earlier one
+        Invariant.Check(Volatile.Read(ref _syncedEnd) <= _end);
         SetDirect(sync);
 
         // Zeros must be on the disk before a frame is copied over them, or a sync that runs meanwhile could write half a sector. So a frame
@@ -82,6 +86,7 @@ internal sealed class JournalFile : IDisposable
         if (sync)
         {
             Sync();
+            Invariant.Check(!HasUnsyncedWrites);
         }
     }
 

@@ -58,6 +58,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <param name="ids">Null to store no ids.</param>
     public static RowChange Of(in Change change, IdSeal? ids, long nowMs)
     {
+        change.CheckInvariants();
         if (change.Kind == ChangeKind.Flush)
         {
             return new RowChange(ChangeKind.Flush, RowKeys.StartOf(Databases.DatabaseOf(change.Key.Utf8.Span)));

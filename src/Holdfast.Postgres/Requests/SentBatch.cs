@@ -20,7 +20,11 @@ internal sealed class SentBatch(long writer, long number, int commits)
 
     /// <summary>Only the first call counts. After it, the writer may replace the receipt by that of its next batch.</summary>
     /// <param name="outcomes">What <c>holdfast_commit</c> has returned.</param>
-    public void Resolve(short[] outcomes) => Interlocked.CompareExchange(ref _outcomes, outcomes, null);
+    public void Resolve(short[] outcomes)
+    {
+        Invariant.Check(outcomes.Length == commits); // otherwise a commit would get the outcome of another
+        Interlocked.CompareExchange(ref _outcomes, outcomes, null);
+    }
 
     /// <summary>For a batch that has failed in a way that proves that none of it was applied.</summary>
     public void ResolveAsSkipped() => Resolve([.. Enumerable.Repeat(Skipped, commits)]);

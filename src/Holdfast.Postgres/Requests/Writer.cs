@@ -142,6 +142,8 @@ internal sealed class Writer(
             return;
         }
 
+        Invariant.Check(_inDoubt is null or { IsResolved: true }); // this batch replaces the receipt of that one
+        Invariant.Check(batch.Count == 1 || !batch.Exists(commit => commit.Flushes));
         metrics.CountBatch("write", batch.Count);
         SentBatch numbered = new(WriterOf(batch), ++_batch, batch.Count);
         WriteResult sent = await RunAsync(numbered, batch, batch).ConfigureAwait(false);

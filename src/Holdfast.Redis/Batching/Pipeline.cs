@@ -131,7 +131,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
         var error = client.Dialect.HasCancelled ? default : dispatcher.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
-        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.HasLeftPool());
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.HasLeftPool);
         client.Connection.Close();
         DropUnanswered();
     }

@@ -9,7 +9,13 @@ using Holdfast.Transactions;
 namespace Holdfast.Redis.Commands;
 
 /// <summary>What all connections share.</summary>
-internal sealed class RedisServer(SessionService sessions, ServiceHealth storage, SelfReport report, CommandMetrics metrics)
+internal sealed class RedisServer(
+    SessionService sessions,
+    ConnectedClients clients,
+    ServiceHealth storage,
+    SelfReport report,
+    CommandMetrics metrics
+)
 {
     private readonly long _started = sessions.Time.GetTimestamp();
 
@@ -40,7 +46,7 @@ internal sealed class RedisServer(SessionService sessions, ServiceHealth storage
 
     public CounterRate OutputRate { get; } = new();
 
-    public ConnectedClients Clients { get; } = new();
+    public ConnectedClients Clients => clients;
 
     /// <inheritdoc cref="SessionService.Keyspace"/>
     public KeyspaceCounts? Keyspace => sessions.Keyspace;

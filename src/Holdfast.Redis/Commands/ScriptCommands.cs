@@ -77,7 +77,18 @@ internal static class ScriptCommands
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
         }
 
-        ScriptHost host = new(call, isReadOnly || script.IsReadOnly is true);
+        isReadOnly |= script.IsReadOnly is true;
+        if (
+            !isReadOnly
+            && keyCount == 1
+            && script.Release is { } release
+            && await LockReleases.TryRunAsync(call, release) is { } reply
+        )
+        {
+            return reply;
+        }
+
+        ScriptHost host = new(call, isReadOnly);
         return await call.Server.ScriptThreads.RunAsync(meter => host.Run(script, (int)keyCount, meter));
     }
 

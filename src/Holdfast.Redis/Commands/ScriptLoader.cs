@@ -44,7 +44,10 @@ internal static class ScriptLoader
         };
         try
         {
-            return new(digest, ScriptCompiler.Compile(source[start..], "@user_script", meter), source.Length, isReadOnly);
+            return new(digest, ScriptCompiler.Compile(source[start..], "@user_script", meter), source.Length, isReadOnly)
+            {
+                Release = LockRelease.Recognize(source[start..]),
+            };
         }
         catch (ScriptError error)
         {

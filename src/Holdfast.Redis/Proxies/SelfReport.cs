@@ -11,12 +11,14 @@ namespace Holdfast.Redis.Proxies;
 /// <summary>Tells proxies whether this instance can read, and which storage it has. Thread-safe.</summary>
 /// <remarks>Without a proxy, the storage gets no id.</remarks>
 /// <param name="store">The engine's own, also during a move.</param>
-/// <param name="readIds">As <see cref="Peers.PeerWatch.ReadIds"/>; null for a storage that only one instance can open.</param>
+/// <param name="readIds">As <see cref="Peers.Roster.ReadIds"/>; null for a storage that only one instance can open.</param>
+/// <param name="readClients">Returns a report for probes that have logged in, and one without callers and addresses.</param>
 /// <param name="stopping">Ends the creation of the id.</param>
 internal sealed class SelfReport(
     IEntryStore store,
     ServiceHealth health,
     Func<Peers.ListedIds>? readIds,
+    Func<(ClientReport? Full, ClientReport? Public)> readClients,
     TimeProvider time,
     ILogger logger,
     CancellationToken stopping
@@ -39,20 +41,17 @@ internal sealed class SelfReport(
     /// <summary>Ends before the store may close. It never fails.</summary>
     public Task FindingId { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Returns a report for probes that have logged in, and one without callers and addresses.</summary>
-    public Func<(ClientReport Full, ClientReport Public)>? ClientSource { get; set; }
-
     /// <summary>All probes share a recent report.</summary>
     public ClientReport? ReadClients(bool isLoggedIn)
     {
         var cached = _clients;
-        if (ClientSource is { } read && (cached is null || time.GetElapsedTime(cached.At) >= s_clientsInterval))
+        if (cached is null || time.GetElapsedTime(cached.At) >= s_clientsInterval)
         {
-            var (full, anonymous) = read();
+            var (full, anonymous) = readClients();
             _clients = cached = new(full, anonymous, time.GetTimestamp());
         }
 
-        return isLoggedIn ? cached?.Full : cached?.Public;
+        return isLoggedIn ? cached.Full : cached.Public;
     }
 
     /// <summary>Answers from the last read, so that a proxy can tell a lost storage from a frozen instance.</summary>
@@ -127,5 +126,5 @@ internal sealed class SelfReport(
         }
     }
 
-    private sealed record CachedClients(ClientReport Full, ClientReport Public, long At);
+    private sealed record CachedClients(ClientReport? Full, ClientReport? Public, long At);
 }

@@ -11,11 +11,12 @@ namespace Holdfast.Admin;
 
 /// <summary>/healthz: alive, in Kask's shape. /readyz: whether to send requests here. /openapi: the API's description.</summary>
 /// <param name="options">Their limits are part of the description.</param>
+/// <param name="health">Null for the endpoints that answer while the store is being opened.</param>
+/// <param name="peers">Null then too, and for an engine that has only one instance.</param>
 /// <param name="isAdmin">Whether a request came to the admin listener. Only its answers contain the reason, because the reason names
 /// hosts.</param>
-internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth health, Depooling depooling, Func<HttpContext, bool> isAdmin)
+internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth? health, PeerWatch? peers, Depooling depooling, Func<HttpContext, bool> isAdmin)
 {
-    private readonly byte[] _description = Describe(options);
     private readonly byte[] _health = Encoding.UTF8.GetBytes(
         $$"""
         {
@@ -26,8 +27,7 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
         }
         """);
 
-    /// <summary>Null until the store is open, and for an engine that has only one instance.</summary>
-    public PeerWatch? Peers { get; set; }
+    private byte[] Description => field ??= Describe(options);
 
     /// <remarks>
     /// Kask listens only after it has logged in to Cassandra, so its pods take this path on the main port for their readiness. There
@@ -35,21 +35,21 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
     /// </remarks>
     public async Task HealthAsync(HttpContext context)
     {
-        var isWell = !options.Service.ReplacesKask || isAdmin(context) || (await health.CheckAsync()).IsReady;
+        var isWell = !options.Service.ReplacesKask || isAdmin(context) || (await CheckAsync()).IsReady;
         await SendAsync(context, isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, ProblemDetails.Json, _health);
     }
 
     public async Task ReadyAsync(HttpContext context)
     {
-        if (Peers is { } peers && context.Request.Headers.ContainsKey(PeerAnswer.Header))
+        if (peers is not null && context.Request.Headers.ContainsKey(PeerAnswer.Header))
         {
             var answer = JsonSerializer.SerializeToUtf8Bytes(peers.Answer(), PeerJson.Default.PeerAnswer);
             await SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, answer);
             return;
         }
 
-        var (ready, status) = await health.CheckAsync();
-        var reason = !ready && isAdmin(context) && (depooling.Current?.Reason ?? health.LeftPool ?? health.StorageProblem) is { } why ? $",\n  \"reason\": \"{Escape(why)}\"" : "";
+        var (ready, status) = await CheckAsync();
+        var reason = !ready && isAdmin(context) && (depooling.Current?.Reason ?? FindProblem()) is { } why ? $",\n  \"reason\": \"{Escape(why)}\"" : "";
         var body = Encoding.UTF8.GetBytes($"{{\n  \"status\": \"{status}\"{reason}\n}}\n");
         await SendAsync(context, ready ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, ProblemDetails.Json, body);
     }
@@ -58,9 +58,13 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth he
     public Task DescriptionAsync(HttpContext context) => SendAsync(
         context, StatusCodes.Status200OK,
         context.Request.Headers.Accept.ToString().Contains(ProblemDetails.Json, StringComparison.OrdinalIgnoreCase) ? ProblemDetails.Json : "application/x-yaml",
-        _description);
+        Description);
 
-    public Task DescriptionAsJsonAsync(HttpContext context) => SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, _description);
+    public Task DescriptionAsJsonAsync(HttpContext context) => SendAsync(context, StatusCodes.Status200OK, ProblemDetails.Json, Description);
+
+    private ValueTask<(bool IsReady, string Status)> CheckAsync() => health?.CheckAsync() ?? new((false, "starting"));
+
+    private string? FindProblem() => health is null ? StorageProbe.NotOpenYet : health.LeftPool ?? health.StorageProblem;
 
     private static byte[] Describe(HoldfastOptions options)
     {

@@ -72,7 +72,7 @@ internal static class ServeCommand
 
             // The constructor resolves names and reads certificates. StartAsync binds the ports and opens the store.
             AdminEndpoint[] actions = [BackupEndpoint.Create(engine), .. CoordinatorEndpoints.Create(engine)];
-            server = new HoldfastServer(options, engine, clock, actions) { ReadConfiguration = () => ConfigCommand.Read(parsed) };
+            server = new HoldfastServer(options, engine, clock, actions, readConfiguration: () => ConfigCommand.Read(parsed));
             signals.Reload = server.Reload;
             await server.StartAsync(cancellation);
         }

@@ -36,7 +36,11 @@ internal sealed class KestrelConfiguration : IListeners
     private readonly ConcurrentDictionary<EndPoint, Socket> _bound = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<EndPoint, Func<bool>> _late = new(ReferenceEqualityComparer.Instance);
     private readonly List<ClientPort> _http = [];
+    private readonly TaskCompletionSource<string> _socketOpened = new();
     private ListenOptions? _admin;
+
+    /// <summary>Counts the connections that the main listener refuses; null until the store is open.</summary>
+    private volatile SessionService? _sessions;
 
     public KestrelConfiguration(HoldfastOptions options, TimeProvider time)
     {
@@ -44,7 +48,7 @@ internal sealed class KestrelConfiguration : IListeners
         _time = time;
         _adminConnections = ConnectionLimits.ForOperators(time);
         _socketConnections = ConnectionLimits.ForOperators(time); // connections that leak at the admin port must not lock out the commands
-        _mainConnections = new ConnectionLimits(options.Limits, time, () => Sessions is { } sessions ? (sessions.Limits, sessions.Refusals) : null);
+        _mainConnections = new ConnectionLimits(options.Limits, time, () => _sessions is { } sessions ? (sessions.Limits, sessions.Refusals) : null);
 
         // Some proxies do not end a line at a bare line feed. Such a proxy would see other headers than Kestrel.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", true);
@@ -60,9 +64,6 @@ internal sealed class KestrelConfiguration : IListeners
             _http.AddRange(http.TlsPort is { } tls ? [new ClientPort("HTTP", http.ListenAddress, tls, Certificate, time)] : []);
         }
     }
-
-    /// <summary>Counts the connections that the main listener refuses; null until the metrics have started.</summary>
-    public SessionService? Sessions { get; set; }
 
     /// <summary>Of the main listener; null without TLS.</summary>
     public ServerCertificate? Certificate { get; }
@@ -88,11 +89,8 @@ internal sealed class KestrelConfiguration : IListeners
     /// <summary>Where the server listens; known once it has started.</summary>
     public IEnumerable<EndPoint> EndPoints => Redis.Bound.Concat(_http.SelectMany(port => port.EndPoints)).Append(AdminEndPoint).OfType<EndPoint>();
 
-    /// <summary>The path of the Unix socket; null if the server has none. Known once the server has started.</summary>
-    public string? SocketPath { get; private set; }
-
-    /// <summary>Is called when <see cref="SocketPath"/> is set. That is after the start if a predecessor had the socket.</summary>
-    public Action? SocketOpened { get; set; }
+    /// <summary>Completes with the path of the admin socket. That is after the start if a predecessor had it, and never without one.</summary>
+    public Task<string> SocketOpened => _socketOpened.Task;
 
     /// <summary>Where sessions are served; known once the server has started.</summary>
     public IEnumerable<EndPoint> SessionEndPoints => _http.SelectMany(port => port.Shown).Concat(Redis.EndPoints);
@@ -108,7 +106,11 @@ internal sealed class KestrelConfiguration : IListeners
     /// Begins to serve the connections of Redis clients. Those that are open already have waited for this: Django logs a user out when its
     /// connection is closed.
     /// </summary>
-    public void ServeRedis(ServeClient serve) => _serveRedis.SetResult(serve);
+    public void Open(Doors doors)
+    {
+        _sessions = doors.Sessions;
+        _serveRedis.SetResult(doors.Redis);
+    }
 
     /// <summary>Says that from now on, each answer closes its connection.</summary>
     public void BeginDraining() => _mainConnections.IsDraining = true;
@@ -217,7 +219,7 @@ internal sealed class KestrelConfiguration : IListeners
             return;
         }
 
-        SocketPath = path;
+        _socketOpened.SetResult(path);
         kestrel.ListenNamedPipe(WindowsPlatform.PipeName(path), listen => listen.Use(_socketConnections.AdmitAndCount));
     }
 
@@ -245,8 +247,8 @@ internal sealed class KestrelConfiguration : IListeners
         {
             if (listening is not null)
             {
-                (_bound[path], SocketPath) = (listening, path.ToString());
-                SocketOpened?.Invoke();
+                _bound[path] = listening;
+                _socketOpened.TrySetResult(path.ToString()!);
             }
 
             return listening is not null;

@@ -10,12 +10,12 @@ namespace Holdfast.Hosting;
 /// The first stop of every HTTP request. It holds requests until the store is open. It closes connections in the drain, and while the
 /// instance is out of the pool.
 /// </summary>
+/// <param name="endpoints">They answer until the store is open.</param>
 /// <param name="isOnAdmin">Whether a request came through the admin port or the Unix socket.</param>
 internal sealed class RequestGate(
     AdminOptions admin,
     TimeSpan clientTimeout,
     ServiceEndpoints endpoints,
-    ServiceHealth health,
     Func<HttpContext, bool> isOnAdmin,
     TimeProvider time
 )
@@ -23,23 +23,24 @@ internal sealed class RequestGate(
     private static readonly TimeSpan s_timeToServe = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private RequestDelegate? _handler;
+    private volatile Opened? _open;
     private volatile bool _isDraining;
 
     public Task HandleAsync(HttpContext context)
     {
-        if (_isDraining || health.LeftPool is not null)
+        var open = _open;
+        if (_isDraining || open?.Health.LeftPool is not null)
         {
             context.Response.Headers.Connection = "close";
         }
 
-        return Volatile.Read(ref _handler) is { } handler ? handler(context) : AnswerStartingAsync(context);
+        return open is not null ? open.Handler(context) : AnswerStartingAsync(context);
     }
 
     /// <summary>Passes all requests to the handler, also those that wait.</summary>
-    public void Open(RequestDelegate handler)
+    public void Open(RequestDelegate handler, ServiceHealth health)
     {
-        Volatile.Write(ref _handler, handler);
+        _open = new(handler, health);
         _opened.SetResult();
     }
 
@@ -68,7 +69,7 @@ internal sealed class RequestGate(
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        answer ??= Volatile.Read(ref _handler);
+        answer ??= _open?.Handler;
         if (answer is null)
         {
             ProblemDetails.Unavailable.Write(context, target.Path.Span);
@@ -77,4 +78,6 @@ internal sealed class RequestGate(
         target.Return();
         await (answer?.Invoke(context) ?? Task.CompletedTask);
     }
+
+    private sealed record Opened(RequestDelegate Handler, ServiceHealth Health);
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
-using Holdfast.Hosting.Receiving;
+using Holdfast.Resp.Connections.Receiving;
 using Holdfast.Systems;
 using Holdfast.Threading;
 

@@ -26,12 +26,13 @@ public sealed class LayoutTests
         ["Holdfast.Configuration"] = ["Holdfast.Core", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql"],
         ["Holdfast.Engines"] = ["Holdfast.Core", "Holdfast.Configuration", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cassandra"],
         ["Holdfast.Move"] = ["Holdfast.Core", "Holdfast.Resp"],
+        ["Holdfast.Move.Checks"] = ["Holdfast.Move", "Holdfast.Redis", "Holdfast.Configuration"],
         ["Holdfast.Users"] = ["Holdfast.Core"],
         ["Holdfast.Proxy"] = ["Holdfast.Core", "Holdfast.Resp"],
         ["Holdfast"] =
         [
             "Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting", "Holdfast.Redis", "Holdfast.Http",
-            "Holdfast.Move", "Holdfast.Users", "Holdfast.Proxy", "Holdfast.Configuration", "Holdfast.Engines",
+            "Holdfast.Move", "Holdfast.Move.Checks", "Holdfast.Users", "Holdfast.Proxy", "Holdfast.Configuration", "Holdfast.Engines",
         ],
     };
 

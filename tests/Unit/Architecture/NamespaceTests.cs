@@ -48,6 +48,7 @@ public sealed partial class NamespaceTests
     [InlineData("Engines", "Holdfast.Tests.Engines")]
     [InlineData("Resp", "Holdfast.Tests.Resp")]
     [InlineData("Move", "Holdfast.Tests.Move")]
+    [InlineData("Move.Checks", "Holdfast.Tests.Move.Checks")]
     [InlineData("Users", "Holdfast.Tests.Users")]
     [InlineData("Proxy", "Holdfast.Tests.Proxy")]
     public void The_unit_tests_mirror_their_project(string part, string rootNamespace)

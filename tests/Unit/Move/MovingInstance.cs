@@ -25,6 +25,7 @@ internal sealed class MovingInstance : IAsyncDisposable
             options.Move,
             Intake.Of(options.Limits, options.Redis, store.WhyUnsupported),
             store,
+            Holdfast.Peers.Roster.Alone,
             TimeProvider.System,
             NullLogger.Instance
         );

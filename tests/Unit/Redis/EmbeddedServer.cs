@@ -21,10 +21,13 @@ internal sealed class EmbeddedServer : IAsyncDisposable
         File.WriteAllBytes(options.ListingKeyFile, new byte[32]);
         change?.Invoke(options);
         var engine = EngineChoice.For(options, time);
-        Server = new HoldfastServer(options, recorder?.Around(engine) ?? engine, time, null, _log);
+        Server = new HoldfastServer(options, recorder?.Around(engine) ?? engine, time, null, _log, () => Configuration);
     }
 
     public HoldfastServer Server { get; }
+
+    /// <summary>What a reload reads.</summary>
+    public LoadedConfiguration? Configuration { get; set; }
 
     public string Log => _log.Text;
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Redis.Proxies;
+using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
@@ -27,10 +28,8 @@ public sealed class OpenConnectionsTests : IDisposable
     public OpenConnectionsTests()
     {
         KasksTable store = new(new MemoryStore(_time), _time);
-        _health = new(requireBackend: false, new(_folder.Combine("depooled")), _time, NullLogger.Instance);
-        _health.Probe.Use(store, default);
-        SelfReport report = new(store, _health, null, _time, NullLogger.Instance, _stopping.Token);
-        _doors = new(TestServer.Options(), store, access: null, _health, report, _meters, _time, NullLogger.Instance);
+        _health = TestInstance.CreateHealth(store, _time, NullLogger.Instance);
+        _doors = TestInstance.OpenDoors(TestServer.Options(), store, _health, _meters, _time, NullLogger.Instance);
         _ = _doors.RedisConnections.WatchAsync(_stopping.Token);
     }
 

@@ -6,6 +6,7 @@ using Holdfast.Limiting;
 using Holdfast.Proxying;
 using Holdfast.Redis.Sentinel;
 using Holdfast.Resp.Protocol;
+using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
@@ -102,14 +103,8 @@ public sealed class SentinelTests
     [Fact]
     public async Task An_instance_wants_clients_in_its_drain_but_not_out_of_the_pool()
     {
-        using TemporaryFolder folder = new();
-        ServiceHealth health = new(
-            requireBackend: false,
-            new(folder.Combine("depooled")),
-            TimeProvider.System,
-            NullLogger.Instance
-        );
-        health.Probe.Use(new KasksTable(new MemoryStore(TimeProvider.System), TimeProvider.System), default);
+        KasksTable store = new(new MemoryStore(TimeProvider.System), TimeProvider.System);
+        var health = TestInstance.CreateHealth(store, TimeProvider.System, NullLogger.Instance);
         health.BeginDraining();
         Assert.True(await health.WantsClientsAsync());
 

@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Frameworks;
+using Holdfast.Peers;
 using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
 using Holdfast.Transactions;
 using Holdfast.Users;
 using Microsoft.Extensions.Logging;
@@ -22,7 +24,7 @@ internal static class TestService
     )
     {
         logger ??= NullLogger.Instance;
-        return new(options, store, meters, time, logger, new UserWatch(store, options, meters, time, logger));
+        return TestInstance.CreateService(options, store, TestInstance.CreateHealth(store, time, logger), meters, time, logger);
     }
 
     public static UserWatch Watch(
@@ -35,10 +37,16 @@ internal static class TestService
     {
         HoldfastOptions options = new();
         configure?.Invoke(options);
-        return new(store, options.Sessions, meters, TimeProvider.System, NullLogger.Instance, seed)
-        {
-            HasLeftPool = hasLeftPool ?? (() => false),
-        };
+        return new(
+            store,
+            options.Sessions,
+            hasLeftPool ?? (() => false),
+            Roster.Alone,
+            meters,
+            TimeProvider.System,
+            NullLogger.Instance,
+            seed
+        );
     }
 
     /// <param name="text">As after <c>--framework</c>.</param>

@@ -22,7 +22,7 @@ internal readonly struct StoreCalls(Request request)
     public Entry? EntryOf(in EntryResult read, in SessionKey key)
     {
         ThrowIfFailed(read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result, key);
-        request.Service.NoteServedRead?.Invoke();
+        request.Service.NoteServedRead();
         return read.Entry;
     }
 
@@ -40,7 +40,7 @@ internal readonly struct StoreCalls(Request request)
             ? Snapshot.Failed(obstacle)
             : await Store.ReadManyAsync(keys, wantsValue, request.Token);
         ThrowIfFailed(read.Result, keys[0]);
-        request.Service.NoteServedRead?.Invoke();
+        request.Service.NoteServedRead();
         return read;
     }
 

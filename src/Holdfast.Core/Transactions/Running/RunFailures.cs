@@ -44,7 +44,7 @@ internal static class RunFailures
         new(
             OperationException.StorageFailed(
                 Report(work, error),
-                isPermanent: error.Result.IsPermanent && !work.Service.HasLeftPool()
+                isPermanent: error.Result.IsPermanent && !work.Service.HasLeftPool
             ),
             isInDoubt,
             IsPermanent: !error.Result.IsOutage()

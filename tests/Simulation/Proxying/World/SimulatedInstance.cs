@@ -6,6 +6,7 @@ using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Redis.Proxies;
 using Holdfast.Resp.Connections;
+using Holdfast.Sessions.Contract;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
@@ -76,25 +77,16 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         var (process, id, peers) = (site.CreateProcess(), $"instance{number}-{++_starts}", Peers);
         var (logger, meters) = (site.LoggerOf(id), site.CreateMeters());
         var route = SimulatedProcess.Outside(() => Open(process));
-        ServiceHealth health = new(requireBackend: false, new Depooling("/nonexistent/depooled"), process.Time, logger);
-        health.Probe.Use(route, default);
-        SelfReport report = new(
-            route,
-            health,
-            peers is null ? null : () => new(id, [.. peers.Except([id])], peers.Contains(id), IsRecent: true),
-            process.Time,
-            logger,
-            default
-        );
-        Doors doors = new(
+        var health = TestInstance.CreateHealth(route, process.Time, logger);
+        var doors = TestInstance.OpenDoors(
             Options,
             route,
-            AccessControl.Create(Options.Access, process.Time),
             health,
-            report,
             meters,
             process.Time,
-            logger
+            logger,
+            AccessControl.Create(Options.Access, process.Time),
+            peers is null ? null : () => new(id, [.. peers.Except([id])], peers.Contains(id), IsRecent: true)
         );
         doors.RedisServer.ScriptThreads = new LockstepScripts(process);
         _running = new(process, route, health, doors, meters);

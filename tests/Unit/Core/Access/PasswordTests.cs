@@ -149,7 +149,7 @@ public sealed class PasswordTests
 
     private static void Reload(EmbeddedServer server, string yaml)
     {
-        server.Server.ReadConfiguration = () => Reading.Load(Encoding.UTF8.GetBytes(yaml));
+        server.Configuration = Reading.Load(Encoding.UTF8.GetBytes(yaml));
         server.Server.Reload();
     }
 }

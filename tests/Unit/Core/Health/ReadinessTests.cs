@@ -1,3 +1,4 @@
+using Holdfast.Sessions.Contract;
 using Holdfast.Embedded;
 using Holdfast.Health;
 using Holdfast.Hosting;
@@ -57,9 +58,8 @@ public sealed class ReadinessTests
     public async Task A_store_that_throws_when_it_is_asked_is_asked_again_and_what_it_said_is_kept_from_everybody()
     {
         await using MemoryStore store = new(TimeProvider.System) { ReadinessFault = new InvalidOperationException("KEYMARKER") };
-        var health = new ServiceHealth(requireBackend: false, new Depooling("no such file"), TimeProvider.System, NullLogger.Instance);
         using var stopping = new CancellationTokenSource();
-        health.Probe.Use(new KasksTable(store, TimeProvider.System), stopping.Token);
+        var health = TestInstance.CreateHealth(new KasksTable(store, TimeProvider.System), TimeProvider.System, NullLogger.Instance, stopping: stopping.Token);
         var watching = health.WatchAsync(stopping.Token);
         await Eventually.TrueAsync(() => Task.FromResult(health.StorageProblem is not null), "a reason");
         Assert.Equal("asking it failed with InvalidOperationException", health.StorageProblem);

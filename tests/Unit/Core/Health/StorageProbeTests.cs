@@ -1,6 +1,7 @@
 using Holdfast.Health;
 using Holdfast.Redis.Proxies;
 using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -51,9 +52,10 @@ public sealed class StorageProbeTests
     public async Task A_move_without_its_store_counts_for_every_judge()
     {
         await using ScriptedStore store = new();
-        var probe = await StartAsync(store);
+        var move = StoreHealth.Healthy;
+        var probe = await StartAsync(store, () => move);
 
-        probe.ReadMove = () => StoreHealth.Unhealthy("lost");
+        move = StoreHealth.Unhealthy("lost");
         probe.NoteServedRead();
         await probe.RefreshAsync(isOutdated: true);
 
@@ -67,9 +69,8 @@ public sealed class StorageProbeTests
         await using ScriptedStore store = new();
         TaskCompletionSource<WriteResult> creation = new();
         store.OnSet = _ => new(creation.Task);
-        ServiceHealth health = new(requireBackend: false, new("no such file"), _time, NullLogger.Instance);
-        health.Probe.Use(store, default);
-        SelfReport report = new(store, health, readIds: null, TimeProvider.System, _log, default);
+        var health = TestInstance.CreateHealth(store, _time, NullLogger.Instance);
+        SelfReport report = new(store, health, readIds: null, () => default, TimeProvider.System, _log, default);
         await health.Probe.RefreshAsync();
 
         Assert.False((await report.ReadAsync()).CanRead);
@@ -78,11 +79,17 @@ public sealed class StorageProbeTests
         Assert.True((await report.ReadAsync()).CanRead);
     }
 
-    private async Task<StorageProbe> StartAsync(ScriptedStore store)
+    private async Task<StorageProbe> StartAsync(ScriptedStore store, Func<StoreHealth>? readMove = null)
     {
-        StorageProbe probe = new(_time, _log);
-        probe.Use(store, default);
-        probe.ReadForPool();
+        StorageProbe probe = new(
+            store,
+            readMove ?? (() => StoreHealth.Healthy),
+            hasPeers: true,
+            routed: null,
+            _time,
+            _log,
+            default
+        );
         await probe.RefreshAsync();
         Assert.Equal((true, (true, false)), (probe.CanReadPromptly, probe.TakeProgress()));
         return probe;

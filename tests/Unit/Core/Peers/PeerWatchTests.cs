@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Health;
 using Holdfast.Peers;
 using Holdfast.Sessions;
+using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Health;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -28,14 +29,13 @@ public sealed class PeerWatchTests
         await using ScriptedStore store = new();
         store.OnGet = key => key == RecordFamilies.StorageId.Key ? new(ReadResult.Unavailable("silent")) : null;
         await new InstanceList(store).UpdateAsync(rows => InstanceList.Renew(rows, peer, isFirst: true, store.NowMs), default);
-        ServiceHealth health = new(requireBackend: false, new("no such file"), TimeProvider.System, NullLogger.Instance);
-        health.Probe.Use(store, stopping.Token);
-        health.Probe.ReadForPool();
+        var health = TestInstance.CreateHealth(store, TimeProvider.System, NullLogger.Instance, hasPeers: true, stopping.Token);
         using PeerWatch watch = new(
-            Row("own", 1),
+            new(Row("own", 1)),
             mayLeave: true,
             store,
             health,
+            readClientsFail: () => false,
             meters,
             TimeProvider.System,
             NullLogger.Instance

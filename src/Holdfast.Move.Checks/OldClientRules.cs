@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Move.Old;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>How an old store lets clients connect. Providers often forbid the questions.</summary>
 internal sealed record OldClientRules

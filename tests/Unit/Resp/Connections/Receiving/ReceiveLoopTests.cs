@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Hosting.Receiving;
+using Holdfast.Resp.Connections.Receiving;
 using Holdfast.Systems;
 using Holdfast.Threading;
 using Xunit;
 
-namespace Holdfast.Tests.Hosting;
+namespace Holdfast.Tests.Resp.Connections.Receiving;
 
 /// <summary>epoll reports each arrival only once. No read may wait for bytes, or for an end, that have arrived already.</summary>
 public sealed class ReceiveLoopTests : IAsyncDisposable

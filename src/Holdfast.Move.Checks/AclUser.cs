@@ -1,6 +1,6 @@
 using Holdfast.Access;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>A user of the old store.</summary>
 /// <param name="Hashes">Those of its passwords, as <see cref="AccessList"/> writes them. None if it takes any password.</param>

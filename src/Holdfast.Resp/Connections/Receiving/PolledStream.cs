@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
 
-namespace Holdfast.Hosting.Receiving;
+namespace Holdfast.Resp.Connections.Receiving;
 
 /// <summary>A socket's stream whose reads wait for a <see cref="ReceiveLoop"/>. It takes one read at a time, and only asynchronous calls.</summary>
 /// <remarks>As with any socket, a read into an empty buffer waits for input. TLS does that.</remarks>

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Holdfast.Systems;
 using Holdfast.Threading;
 
-namespace Holdfast.Hosting.Receiving;
+namespace Holdfast.Resp.Connections.Receiving;
 
 /// <summary>
 /// A socket thread for Redis clients. .NET calls recv before waiting for input, and the call finds nothing right after a reply.

@@ -1,4 +1,4 @@
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>What <c>holdfast move check</c> has found.</summary>
 /// <param name="Store">The product and the address of the old store.</param>

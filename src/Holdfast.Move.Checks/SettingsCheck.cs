@@ -5,12 +5,11 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Messaging;
-using Holdfast.Move;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using static System.FormattableString;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>Holds the habits of a site against a configuration, and proposes the settings that it lacks.</summary>
 /// <param name="access">The logins that Holdfast will accept; null if it will need none.</param>

@@ -1,6 +1,6 @@
 using Holdfast.Systems;
 
-namespace Holdfast.Hosting.Receiving;
+namespace Holdfast.Resp.Connections.Receiving;
 
 /// <summary>
 /// Decides whether a <see cref="ReceiveLoop"/> stays awake for the next command. If one client sends command after command, waking the

@@ -1,12 +1,11 @@
 using Holdfast.Access;
 using Holdfast.Configuration;
-using Holdfast.Move;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 using Holdfast.Values;
 using static System.FormattableString;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>Finds out what would not work after a move. It changes nothing. Each failure is a <see cref="StoreFailedException"/>.</summary>
 /// <param name="access">The logins that Holdfast will accept; null if it will need none.</param>

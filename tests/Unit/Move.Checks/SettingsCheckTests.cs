@@ -1,13 +1,13 @@
 using Holdfast.Access;
 using Holdfast.Messaging;
 using Holdfast.Move;
+using Holdfast.Move.Checks;
 using Holdfast.Move.Old;
-using Holdfast.MoveChecks;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Configuration;
 using Xunit;
 
-namespace Holdfast.Tests.MoveChecks;
+namespace Holdfast.Tests.Move.Checks;
 
 /// <summary>What <c>move check</c> says of a configuration.</summary>
 public sealed class SettingsCheckTests

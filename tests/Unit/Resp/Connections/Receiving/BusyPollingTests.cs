@@ -1,8 +1,8 @@
-using Holdfast.Hosting.Receiving;
+using Holdfast.Resp.Connections.Receiving;
 using Holdfast.Systems;
 using Xunit;
 
-namespace Holdfast.Tests.Hosting;
+namespace Holdfast.Tests.Resp.Connections.Receiving;
 
 public sealed class BusyPollingTests
 {

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Holdfast.Hosting.Receiving;
+using Holdfast.Resp.Connections.Receiving;
 using Holdfast.Sessions;
 using Holdfast.Systems;
 using Xunit;
 
-namespace Holdfast.Tests.Hosting;
+namespace Holdfast.Tests.Resp.Connections.Receiving;
 
 public sealed class RoundInputsTests
 {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Holdfast.Sessions;
 using Holdfast.Systems;
 
-namespace Holdfast.Hosting.Receiving;
+namespace Holdfast.Resp.Connections.Receiving;
 
 /// <summary>
 /// Serves the inputs of a <see cref="ReceiveLoop"/>. If the first ones of a round mostly read files, a pool thread takes a share

@@ -1,6 +1,6 @@
 using Holdfast.Move.Old;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>What a check has learnt of how a site uses its old store.</summary>
 internal sealed record OldHabits

@@ -1,6 +1,6 @@
 using Holdfast.Configuration;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>A setting that <c>move check</c> adds to a configuration.</summary>
 /// <param name="Value">As YAML.</param>

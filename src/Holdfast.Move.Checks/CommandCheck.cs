@@ -1,13 +1,12 @@
 using System.Text;
 using Holdfast.Messaging;
-using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
 using Holdfast.Sessions;
 using static System.FormattableString;
 
-namespace Holdfast.MoveChecks;
+namespace Holdfast.Move.Checks;
 
 /// <summary>Holds the commands that an old store has run against Holdfast's table of commands.</summary>
 /// <param name="hasKeysWithConditions">Whether the new store meets <see cref="Need.Conditions"/> for any key that was sampled.</param>
