@@ -62,7 +62,7 @@ internal sealed class CopyClaim(SessionKey key, IEntryStore store, TimeProvider 
                 {
                     Kind = ChangeKind.Renew,
                     EndsAtMs = NextExpiryMs,
-                    IsAbsolute = true,
+                    Leeway = Leeway.None,
                 },
                 CancellationToken.None
             );

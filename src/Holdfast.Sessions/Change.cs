@@ -88,8 +88,8 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for the delete of a key that is renamed, and for the put of its new name.</summary>
     internal bool IsOfRename { get; init; }
 
-    /// <summary>True for a renewal to a time that the client has named, or of a key that gets no slack. It must not end later, even after a crash.</summary>
-    internal bool IsAbsolute { get; init; }
+    /// <inheritdoc cref="Sessions.Leeway" path="/summary"/>
+    internal Leeway Leeway { get; init; }
 
     /// <summary>The <see cref="Entry.Slack"/> after a put or a renewal.</summary>
     internal SlackState Slack { get; init; }

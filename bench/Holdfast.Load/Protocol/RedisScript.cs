@@ -13,6 +13,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     private readonly RespBuffer _request = new();
     private readonly RespBuffer _reply = new();
     private readonly byte[] _key = new byte[SessionSet.KeyLength];
+    private readonly byte[] _springKey = [.. "spring:session:sessions:"u8, .. new byte[SessionSet.KeyLength]];
     private int _session;
     private int _prepared;
     private int _member;
@@ -94,20 +95,20 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
 
                 break;
             case (Operation.FillHashes, _):
-                SpringFields(_request.Array(10).Text("HMSET"u8).Text(Key(session)));
+                SpringFields(_request.Array(10).Text("HMSET"u8).Text(SpringKey(session)));
                 _reply.Ok();
                 break;
             case (Operation.HashPage, 0):
-                _request.Array(2).Text("HGETALL"u8).Text(Key(session));
+                _request.Array(2).Text("HGETALL"u8).Text(SpringKey(session));
                 SpringFields(_reply.Array(8));
                 _anyOrder = true;
                 break;
             case (Operation.HashPage, 1):
-                _request.Array(4).Text("HMSET"u8).Text(Key(session)).Text("lastAccessedTime"u8).Text(NowMs);
+                _request.Array(4).Text("HMSET"u8).Text(SpringKey(session)).Text("lastAccessedTime"u8).Text(NowMs);
                 _reply.Ok();
                 break;
             case (Operation.HashPage, 2):
-                _request.Array(3).Text("PEXPIREAT"u8).Text(Key(session)).Text(NowMs + (LifeSeconds * 1000L));
+                _request.Array(3).Text("PEXPIREAT"u8).Text(SpringKey(session)).Text(NowMs + (LifeSeconds * 1000L));
                 _reply.Integer(1);
                 break;
             case (Operation.FillFields, _):
@@ -184,6 +185,12 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         buffer.Text("lastAccessedTime"u8).Text(NowMs);
         buffer.Text("maxInactiveInterval"u8).Text(LifeSeconds);
         buffer.Text("sessionAttr:user"u8).Text(sessions.Value(_session));
+    }
+
+    private byte[] SpringKey(int session)
+    {
+        sessions.WriteKey(session, _springKey.AsSpan(^SessionSet.KeyLength));
+        return _springKey;
     }
 
     private byte[] Key(int session)

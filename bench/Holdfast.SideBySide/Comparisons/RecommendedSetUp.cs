@@ -21,7 +21,7 @@ internal static class RecommendedSetUp
         {
             primary.Ask($"CREATE DATABASE build{number}");
             var url = $"postgres://bench@127.0.0.1:{primary.Port},127.0.0.1:{standby.Port}/build{number}";
-            var slack = Version.TryParse(build.Name, out _) ? "" : "sessions.renewal_slack: 2m\npostgres.standby_reads: true";
+            var slack = build.IsOlderThanSlack ? "" : "sessions.renewal_slack: 2m\npostgres.standby_reads: true";
             Contestant[] instances =
             [
                 await starter.HoldfastAsync(build with { Name = $"{build.Name} 1" }, Dialect.Redis, url, slack),
@@ -118,7 +118,7 @@ internal static class RecommendedSetUp
             32 clients of Holdfast.Load send the commands of a framework's page one after the other, and check every reply. A whole
             page counts as one request. Holdfast's processor time is that of the proxy and both instances, without PostgreSQL.
 
-            A build that is no release has `sessions.renewal_slack: 2m` and standby reads. Each load has new sessions, which were renewed
+            Builds from 0.6.0 on have `sessions.renewal_slack: 2m` and standby reads, and one that is no release names Spring. Each load has new sessions, which were renewed
             once before it. *{Starter.ReplicatedRedis}* has a replica, stands behind haproxy, and ends each page with `WAIT 1`. *A plain table*
             is in the same PostgreSQL, has an index on the expiry, and gets a `SELECT` and an `UPDATE` from `pgbench`.
             """;

@@ -36,7 +36,10 @@ internal static class Generator
                 load.RequestsPerSecond,
                 load.Latency.PercentileMs(50),
                 load.Latency.PercentileMs(99)
-            );
+            )
+            {
+                P999Ms = load.Latency.PercentileMs(99.9),
+            };
         };
 
     public static void Fill(Contestant contestant, SessionSet sessions, Operation operation = Operation.Fill, int batch = 1)

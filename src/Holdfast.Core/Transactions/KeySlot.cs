@@ -250,7 +250,7 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
-            IsAbsolute = Terms.IsAbsolute || Terms.Slack == SlackState.Barred,
+            Leeway = Terms.Leeway,
             Slack = Terms.Slack,
             GrantedTtlSeconds = Terms.GrantedTtlSeconds,
             Basis = Basis ?? default,

@@ -4,6 +4,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Configuration;
+using Holdfast.Frameworks;
 using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
@@ -60,6 +61,7 @@ internal sealed class SessionService
             ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
             : null;
         Tombstones = new(options, store, meters, time, logger);
+        CheckingAge = [.. options.SessionKeys.Frameworks.Where(named => named.Framework.Renewal == Renewal.SaveAndExpireAt)];
         Pages = new(options.Redis, store, roster, Limits);
         Repaired = new(store, logger);
         Broker = new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, oldBus) { Users = users };
@@ -119,6 +121,9 @@ internal sealed class SessionService
     public IUserObserver Users { get; }
 
     public SessionKeyOptions SessionKeys => _options.SessionKeys;
+
+    /// <summary>The named frameworks that check the age of a session themselves.</summary>
+    public NamedFramework[] CheckingAge { get; }
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => Store.Capabilities.Listing ?? Store.Capabilities.SlowListing;

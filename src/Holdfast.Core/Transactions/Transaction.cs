@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Frameworks;
 using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
@@ -173,6 +174,14 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         slot.PlanExpiry(slot.Terms with { HasNamedTtl = true, AllowsSlack = allowsSlack });
     }
 
+    /// <summary>Call this after a plain renewal to a time that the client has named. It gets slack only if its framework checks the age.</summary>
+    public void NoteTime(SessionKey key)
+    {
+        var slot = SlotOf(key);
+        var allowsSlack = slot.Terms.IsCheckedByFramework && service.Store.Traits.RenewalSlack.IsOn;
+        slot.PlanExpiry(slot.Terms with { AllowsSlack = allowsSlack });
+    }
+
     /// <summary>Call this after a put that gives a key the expiry of another key, which was read.</summary>
     public void NoteExpiryCopied(SessionKey from, SessionKey to)
     {
@@ -299,6 +308,9 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         return slot;
     }
 
+    private bool IsCheckedByFramework(KeySlot slot) =>
+        slot.Value is { Kind: EntryKind.Hash } && NamedFramework.Find(service.CheckingAge, slot.Key) is not null;
+
     private void Require(Changes level) => Changes = level > Changes ? level : Changes;
 
     private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
@@ -315,6 +327,11 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         }
 
         _writtenBytes += slot.WrittenBytes;
+        if (slot.Terms.IsCheckedByFramework != IsCheckedByFramework(slot))
+        {
+            slot.PlanExpiry(slot.Terms with { IsCheckedByFramework = !slot.Terms.IsCheckedByFramework });
+        }
+
         Require(IsOver(expiresAtMs) ? Changes.Deletes : level);
         Cover();
     }

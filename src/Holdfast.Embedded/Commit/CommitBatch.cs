@@ -79,12 +79,15 @@ internal sealed class CommitBatch(
                 case ChangeKind.Renew when staysInMemory:
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
+                case ChangeKind.Put when change.Leeway == Leeway.InAllWrites:
+                    PutWithSlack(change, change.EntryKind, change.Value, version: null, change.IsValueImmutable, nowMs);
+                    break;
                 case ChangeKind.Put:
                     _lastTombstoneEndMs = Math.Max(_lastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
                     PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsValueImmutable);
                     break;
-                case ChangeKind.Renew:
-                    Renew(change, nowMs);
+                case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
+                    PutWithSlack(change, earlier.Kind, value!.Value, earlier.Version, isImmutable: !isWritten, nowMs);
                     break;
                 case ChangeKind.Delete when !IsNowhere(change):
                     Delete(change.Key);
@@ -329,18 +332,18 @@ internal sealed class CommitBatch(
         return state;
     }
 
-    /// <summary>The value is written again, because the entry's tag covers its end.</summary>
-    private void Renew(in Change change, long nowMs)
+    /// <summary>Stores a later end, and keeps the exact one in memory. A renewal writes its value again, because the entry's tag covers its end.</summary>
+    /// <param name="version">The version that a renewal keeps; null for a new value.</param>
+    private void PutWithSlack(in Change change, EntryKind kind, in ReadOnlySequence<byte> value, long? version, bool isImmutable, long nowMs)
     {
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
-        (EntryState earlier, ReadOnlySequence<byte>? value, bool isWritten, _) = _entries[id];
-        long storedEndMs = endsAtMs > nowMs && !change.IsAbsolute ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
+        long storedEndMs = endsAtMs > nowMs && change.Leeway != Leeway.None ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
         Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
-        EntryState state = PutAndCache(id, earlier.Kind, value!.Value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, isImmutable: !isWritten);
+        EntryState state = PutAndCache(id, kind, value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, isImmutable);
         if (endsAtMs > nowMs)
         {
-            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier.Version, storedEndMs, endsAtMs) { Slack = change.Slack };
+            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, version ?? state.WriteId, storedEndMs, endsAtMs) { Slack = change.Slack };
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
             renewals.Add(renewal);

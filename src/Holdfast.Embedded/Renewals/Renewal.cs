@@ -90,9 +90,10 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
     public bool Covers(in Change change, long nowMs)
     {
         long end = change.EndsAtMs;
-        bool isNear = change.IsAbsolute
-            ? end == storedEndMs
-            : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
+        bool isNear =
+            change.Leeway == Leeway.None
+                ? end == storedEndMs
+                : end >= _endsAtMs || RenewalSlack.TenthOfTtl.Covers(storedEndMs, end, nowMs);
         return _endsAtMs > nowMs
             && end > nowMs
             && end <= storedEndMs

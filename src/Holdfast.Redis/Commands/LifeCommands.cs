@@ -73,6 +73,10 @@ internal static class LifeCommands
         {
             transaction.NoteTtl(call.Key, allowsSlack: options is null && !call.IsInScript);
         }
+        else if (options is null && !call.IsInScript)
+        {
+            transaction.NoteTime(call.Key);
+        }
 
         return Reply.Integer(1);
     }

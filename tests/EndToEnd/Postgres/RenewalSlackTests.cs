@@ -18,7 +18,8 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
         _holdfast = await HoldfastProcess.StartOnPostgresAsync(
             url,
             HoldfastProcess.LongPostgresTimeout,
-            ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m")
+            ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m"),
+            ("HOLDFAST__SESSIONS__FRAMEWORKS", "spring")
         );
         _client = await RedisSocket.ConnectAsync(_holdfast.Redis!);
     }
@@ -43,6 +44,27 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
             await AssertTtlAsync(37_800, "GET k", renewal, renewal);
 
             Assert.Equal(writer, await AskRowAsync($"SELECT xmin::text FROM {_table}"));
+        }
+    }
+
+    [Fact]
+    public async Task Only_the_first_absolute_time_of_a_named_Spring_writes_its_row()
+    {
+        const string Key = "spring:session:sessions:0b6f3a52-7c1e-4d0a-9f43-5a8e2d6c1b79";
+        var endMs = TimeProvider.System.GetUtcNow().AddHours(10).ToUnixTimeMilliseconds();
+        await _client.AskAsync("HMSET", Key, "lastAccessedTime", "0");
+        await _client.AskAsync("PEXPIREAT", Key, $"{endMs}");
+        await _client.AskAsync("HMSET", Key, "lastAccessedTime", "1");
+        var writer = await AskRowAsync($"SELECT xmin::text FROM {_table}");
+
+        Assert.Equal(":1\r\n", await _client.AskAsync("PEXPIREAT", Key, $"{endMs + 60_000}"));
+
+        Assert.Equal(writer, await AskRowAsync($"SELECT xmin::text FROM {_table}"));
+        Assert.Equal($":{endMs + 1_798_000}\r\n", await _client.AskAsync("PEXPIRETIME", Key));
+        foreach (var uncoveredMs in (long[])[endMs + 3_600_000, endMs - 3_600_000])
+        {
+            await _client.AskAsync("PEXPIREAT", Key, $"{uncoveredMs}");
+            Assert.Equal($":{uncoveredMs + 1_798_000}\r\n", await _client.AskAsync("PEXPIRETIME", Key));
         }
     }
 

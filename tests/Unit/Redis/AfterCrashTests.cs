@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Embedded;
+using Holdfast.Tests.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -10,6 +11,9 @@ namespace Holdfast.Tests.Redis;
 /// <summary>The disk has a later expiry for a renewed key. A copy of the running store's files shows what a crash would leave.</summary>
 public sealed class AfterCrashTests : IAsyncLifetime
 {
+    private const string Spring = "spring:session:sessions:0b6f3a52-7c1e-4d0a-9f43-5a8e2d6c1b79";
+    private const long StartMs = 2_000_000_000_000;
+
     private readonly TemporaryFolder _folder = new();
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeSeconds(2_000_000_000));
     private EmbeddedServer _server = null!;
@@ -17,7 +21,14 @@ public sealed class AfterCrashTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _server = await EmbeddedServer.StartAsync(options => options.Storage.Embedded.Path = _folder.Combine("data"), _time);
+        _server = await EmbeddedServer.StartAsync(
+            options =>
+            {
+                options.Storage.Embedded.Path = _folder.Combine("data");
+                TestService.Naming("spring")(options);
+            },
+            _time
+        );
         _client = await _server.ConnectAsync();
     }
 
@@ -58,6 +69,52 @@ public sealed class AfterCrashTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_save_of_a_named_Spring_covers_the_absolute_time_that_follows_it()
+    {
+        await AskAsync($"HMSET {Spring} lastAccessedTime 0", $"PEXPIREAT {Spring} {StartMs + 1_800_000}");
+        _time.Advance(TimeSpan.FromSeconds(100));
+
+        await AskAsync($"HMSET {Spring} lastAccessedTime 1", $"PEXPIREAT {Spring} {StartMs + 1_900_000}");
+
+        // The disk has what the save has written: the former expiry, and a tenth of the 1,700 seconds that were left.
+        Assert.Equal($":{StartMs + 1_900_000}\r\n", await _client.AskAsync("PEXPIRETIME", Spring));
+        Assert.Equal(StartMs + 1_970_000, await ExpiryAfterCrashAsync(Spring));
+    }
+
+    [Theory]
+    [InlineData(1_000_000)]
+    [InlineData(3_000_000)]
+    public async Task A_time_that_the_save_of_Spring_does_not_cover_is_written(long ttlMs)
+    {
+        await AskAsync($"HMSET {Spring} a 0", $"PEXPIREAT {Spring} {StartMs + 1_800_000}");
+
+        await AskAsync($"HMSET {Spring} a 1", $"PEXPIREAT {Spring} {StartMs + ttlMs}");
+
+        Assert.Equal(StartMs + ttlMs + (ttlMs / 10), await ExpiryAfterCrashAsync(Spring));
+    }
+
+    [Fact]
+    public async Task Saves_of_Spring_add_up_no_slack_and_its_session_expires_on_time()
+    {
+        await AskAsync($"HMSET {Spring} a 0", $"PEXPIREAT {Spring} {StartMs + 100_000}");
+
+        await AskAsync($"HMSET {Spring} a 1", $"HMSET {Spring} a 2", $"HMSET {Spring} a 3");
+
+        Assert.Equal(StartMs + 110_000, await ExpiryAfterCrashAsync(Spring));
+        Assert.Equal("$1\r\n3\r\n", await _client.AskAsync("HGET", Spring, "a"));
+        _time.Advance(TimeSpan.FromSeconds(100));
+        Assert.Equal(":0\r\n", await _client.AskAsync("EXISTS", Spring));
+    }
+
+    [Fact]
+    public async Task The_absolute_time_of_any_other_hash_is_exact()
+    {
+        await AskAsync("HMSET k a 0", $"PEXPIREAT k {StartMs + 1_800_000}", "HMSET k a 1");
+
+        Assert.Equal(StartMs + 1_800_000, await ExpiryAfterCrashAsync());
+    }
+
+    [Fact]
     public async Task A_delete_that_is_no_logout_writes_nothing_for_a_key_that_never_existed()
     {
         await AskAsync("SET other v", "DEL never-written-with-a-long-name");
@@ -78,7 +135,7 @@ public sealed class AfterCrashTests : IAsyncLifetime
         }
     }
 
-    private async Task<long?> ExpiryAfterCrashAsync()
+    private async Task<long?> ExpiryAfterCrashAsync(string key = "k")
     {
         var (data, crashed) = (_folder.Combine("data"), _folder.Combine("crashed"));
         using (var copy = Process.Start("cp", ["-a", data, crashed]))
@@ -92,6 +149,6 @@ public sealed class AfterCrashTests : IAsyncLifetime
             _time,
             NullLogger<EmbeddedSessionStore>.Instance
         );
-        return (await store.Read(Key("k")))?.EndsAtMs;
+        return (await store.Read(Key(key)))?.EndsAtMs;
     }
 }

@@ -100,6 +100,9 @@ internal sealed class SlackRenewals
                     or { Change: ChangeKind.Put, Order.Intent: Intent.Save, Value: null or StringValue }
                 );
 
+    /// <summary>Such a framework computes the time from its own clock, and never from a reported TTL. So its slack cannot add up.</summary>
+    private static bool NamesCheckedTime(KeySlot slot) => slot.Terms is { IsCheckedByFramework: true, IsAbsolute: true };
+
     private static ReadOnlySequence<byte> BytesOf(KeySlot put) => put.Value is StringValue value ? new(value.Bytes) : put.Body;
 
     private static bool Renews(KeySlot slot, Entry stored) => MayRenew(slot) && (!IsPut(slot) || HasBytes(stored, BytesOf(slot)));
@@ -126,23 +129,33 @@ internal sealed class SlackRenewals
     {
         var ttlMs = TtlMsOf(slot);
         var keepsExpiry = IsPut(slot) && slot.ExpiresAtMs == earlier.EndsAtMs;
-        var state = SlackRule.StateAfter(earlier, ttlMs, keepsExpiry);
-        var isGranted = grantMs > 0 && state != SlackState.Barred && SlackRule.RepeatsTtl(earlier, ttlMs);
-        slot.PlanExpiry(
-            slot.Terms with
-            {
-                Slack = isGranted ? SlackState.Granted : state,
-                GrantedTtlSeconds = earlier.TtlSeconds,
-            },
-            addedMs: isGranted ? grantMs : 0
-        );
+        var terms = slot.Terms with
+        {
+            Slack = SlackRule.StateAfter(earlier, ttlMs, keepsExpiry),
+            GrantedTtlSeconds = earlier.TtlSeconds,
+        };
+        if (grantMs > 0 && NamesCheckedTime(slot))
+        {
+            var seconds = SessionTtl.Until(slot.ExpiresAtMs, _transaction.NowMs).Seconds;
+            slot.PlanExpiry(terms with { Slack = SlackState.Granted, GrantedTtlSeconds = seconds }, grantMs);
+        }
+        else if (grantMs > 0 && terms.Slack != SlackState.Barred && SlackRule.RepeatsTtl(earlier, ttlMs))
+        {
+            slot.PlanExpiry(terms with { Slack = SlackState.Granted }, grantMs);
+        }
+        else
+        {
+            slot.PlanExpiry(terms);
+        }
     }
 
     private long? TtlMsOf(KeySlot slot) => slot.Terms.HasNamedTtl ? slot.ExpiresAtMs - _transaction.NowMs : null;
 
     /// <summary>Returns 0 unless the change is a renewal that may have slack.</summary>
     private long GrantMsFor(KeySlot slot, Entry? entry) =>
-        entry is { Slack: not SlackState.Barred } stored && SlackRule.RepeatsTtl(stored, TtlMsOf(slot)) && Renews(slot, stored)
+        entry is { } stored
+        && (NamesCheckedTime(slot) || (stored.Slack != SlackState.Barred && SlackRule.RepeatsTtl(stored, TtlMsOf(slot))))
+        && Renews(slot, stored)
             ? _slack.GrantFor(slot.ExpiresAtMs - _transaction.NowMs)
             : 0;
 

@@ -26,7 +26,7 @@ public sealed class CachedCollectionTests : IDisposable
         {
             Basis = basis,
             EndsAtMs = endsAtMs,
-            IsAbsolute = true,
+            Leeway = Leeway.None,
         };
         Assert.Equal(StoreStatus.Ok, await store.Commit(renewal));
 
