@@ -22,11 +22,15 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     /// <summary>Null before <see cref="Create"/> or <see cref="Load"/>.</summary>
     public Journal? Journal { get; private set; }
 
+    /// <summary>No tombstone that the store had at its start expires later. Null if that is unknown, as after a crash.</summary>
+    public long? TombstoneEndMs { get; private set; }
+
     private bool HasOwnLog => !FormatFile.HasJournal(folder.Format.Current);
 
     public RocksDatabase Create()
     {
         Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
+        TombstoneEndMs = 0;
         return Prepare(
             RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true, bound: folder.Bound),
             database =>
@@ -41,7 +45,11 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     public void Load()
     {
         Journal = Journal.Empty(_files, _generationBytes, folder.Format.Current);
-        Check(mark => Journal = Journal.Read(_files, _generationBytes, mark, logger));
+        Check(mark =>
+        {
+            Journal = Journal.Read(_files, _generationBytes, mark, logger);
+            TombstoneEndMs = _files.FindTombstoneEnd(Journal.Recent.Active.Number);
+        });
     }
 
     /// <summary>Checks the files again, and opens the database for writes.</summary>

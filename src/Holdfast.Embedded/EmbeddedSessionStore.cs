@@ -24,6 +24,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly ExpiredEntries _expired;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
+    private readonly CommitBatch _batch;
     private readonly CommitThread _commitThread;
     private readonly JournalSyncer? _syncer;
     private readonly ExpiryThread _expiry;
@@ -83,9 +84,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             ExpiredEntries = _expired,
             FreeSpace = Room,
         };
-        CommitBatch batch = new(_current, recent, cache, renewals, ids, folder.Format);
+        _batch = new(_current, recent, cache, renewals, ids, folder.Format) { LastTombstoneEndMs = folder.Opener.TombstoneEndMs };
         _commitThread = new CommitThread(
-            folder.Journal, _current, recovery, batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
+            folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
             CompletesInline = options.CompletesOnWriter,
         };
@@ -262,7 +263,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
         try
         {
-            _directory.Journal.Seal();
+            _directory.Journal.Seal(_batch.LastTombstoneEndMs);
         }
         catch (Exception error) when (error.IsDiskError())
         {

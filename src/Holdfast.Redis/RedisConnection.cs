@@ -4,7 +4,6 @@ using Holdfast.Access;
 using Holdfast.Limiting;
 using Holdfast.Redis.Batching;
 using Holdfast.Redis.Clients;
-using Holdfast.Redis.Commands;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;

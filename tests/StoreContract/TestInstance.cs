@@ -5,7 +5,6 @@ using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Peers;
 using Holdfast.Redis.Proxies;
-using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Users;
 using Microsoft.Extensions.Logging;

@@ -34,12 +34,13 @@ internal sealed class CommitBatch(
     private readonly List<Renewal> _replaced = [];
     private readonly AbsentFences _absent = new();
 
-    /// <summary>No tombstone expires later. So a write reads the tombstone of its key only if some logout has overtaken the write.</summary>
-    private long? _lastTombstoneEndMs;
     private bool _needsExtendedFormat;
 
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
     private bool _addsExpiry;
+
+    /// <summary>No tombstone expires later, so a write reads its key's only if a logout has overtaken it. Null while that is unknown.</summary>
+    public long? LastTombstoneEndMs { get; set; }
 
     /// <inheritdoc cref="DiskSpaceMonitor.IsAtBound"/>
     public bool IsAtBound { get; set; }
@@ -56,7 +57,7 @@ internal sealed class CommitBatch(
     /// <param name="request">Its keys and values must not change before <see cref="Finish"/>.</param>
     public WriteResult Add(WriteRequest request, long nowMs, Shortage shortage)
     {
-        _lastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
+        LastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
         try
         {
             if (FindObstacle(request, nowMs, shortage) is { } obstacle)
@@ -83,7 +84,7 @@ internal sealed class CommitBatch(
                     PutWithSlack(change, change.EntryKind, change.Value, version: null, change.IsValueImmutable, nowMs);
                     break;
                 case ChangeKind.Put:
-                    _lastTombstoneEndMs = Math.Max(_lastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
+                    LastTombstoneEndMs = Math.Max(LastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
                     PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
@@ -234,7 +235,8 @@ internal sealed class CommitBatch(
     {
         foreach (ref readonly Change change in request.Changes)
         {
-            if (change.Condition == Condition.Always || change.IgnoresUpToMs >= _lastTombstoneEndMs || _absent.Satisfies(change))
+            bool hasNoLaterTombstone = change.IgnoresUpToMs > 0 && change.IgnoresUpToMs >= LastTombstoneEndMs;
+            if (change.Condition == Condition.Always || hasNoLaterTombstone || _absent.Satisfies(change))
             {
                 continue;
             }

@@ -127,7 +127,8 @@ internal sealed class Journal : IDisposable
     }
 
     /// <summary>Records where the journal ends, after the last <see cref="Sync"/>. Nothing may be appended afterwards.</summary>
-    public void Seal()
+    /// <param name="tombstoneEndMs">For the <see cref="TombstoneNote"/>; null if it is unknown.</param>
+    public void Seal(long? tombstoneEndMs)
     {
         // After a failed sync or restart, the end on the disk is unknown. The next start then works as after a crash.
         if (_file is { HasUnsyncedWrites: false })
@@ -136,6 +137,10 @@ internal sealed class Journal : IDisposable
         }
 
         _folder.MarkAsStopped();
+        if (_file is { HasUnsyncedWrites: false } && tombstoneEndMs is { } endMs)
+        {
+            _folder.NoteTombstones(Recent.Active.Number, endMs);
+        }
     }
 
     /// <summary>

@@ -82,7 +82,16 @@ internal sealed class JournalFolder(string path)
 
     public void Seal(JournalSeal seal) => seal.Write(path);
 
-    public void Unseal() => JournalSeal.RemoveAll(path);
+    public void NoteTombstones(long generation, long endMs) => TombstoneNote.Write(path, generation, endMs);
+
+    /// <inheritdoc cref="TombstoneNote.Find"/>
+    public long? FindTombstoneEnd(long generation) => TombstoneNote.Find(path, generation);
+
+    public void Unseal()
+    {
+        JournalSeal.RemoveAll(path);
+        TombstoneNote.RemoveAll(path);
+    }
 
     /// <summary>The last generation that RocksDB must have had when these files began. To merge later ones again does no harm.</summary>
     public long FindSurelyMerged()

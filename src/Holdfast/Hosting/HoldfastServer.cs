@@ -42,7 +42,8 @@ internal sealed class HoldfastServer : IAsyncDisposable
         TimeProvider time,
         IReadOnlyList<AdminEndpoint>? adminEndpoints = null,
         Stream? logOutput = null,
-        Func<LoadedConfiguration?>? readConfiguration = null)
+        Func<LoadedConfiguration?>? readConfiguration = null
+    )
     {
         _options = options;
         _engine = engine;
@@ -107,7 +108,11 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _host.NoteServing(_kestrel.EndPoints);
         _logger.Serving(
             _options.Service.ServesHttp ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : Address.OriginalString,
-            string.Join(' ', new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))));
+            string.Join(
+                ' ',
+                new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))
+            )
+        );
         AccessControl.LogCallers(_access, _kestrel.SessionEndPoints, _logger);
         instance.StartBackgroundTasks();
     }
@@ -204,7 +209,12 @@ internal sealed class HoldfastServer : IAsyncDisposable
     private void WatchFiles()
     {
         var service = _options.Service;
-        _files.Watch("tls", new([service.TlsCertificatePath, service.TlsKeyPath, service.TlsClientCaPath], () => _kestrel.Certificate?.Reload(_logger)));
+        _files.Watch(
+            "tls",
+            new([service.TlsCertificatePath, service.TlsKeyPath, service.TlsClientCaPath], () =>
+                _kestrel.Certificate?.Reload(_logger)
+            )
+        );
         _files.Watch("access.file", new([_options.AccessFile], () => _access!.Reload(_logger)));
         WatchPasswordFile(_options.Access.PasswordPath);
         var move = _options.Move;
@@ -219,7 +229,10 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _files.Watch(section, new(paths, () => CertificateReload.Run(reload, _logger)));
 
     private void WatchPasswordFile(string? path) =>
-        _files.Watch("redis.password_file", new([path], () => ReloadPassword(ConfigurationLoader.LoadPasswordFile(path!)), wasRead: true));
+        _files.Watch(
+            "redis.password_file",
+            new([path], () => ReloadPassword(ConfigurationLoader.LoadPasswordFile(path!)), wasRead: true)
+        );
 
     private string? ReloadPassword(LoadedConfiguration configuration) =>
         AccessControl.ReloadPassword(_access, configuration.Options.Access, configuration.Errors, _logger);

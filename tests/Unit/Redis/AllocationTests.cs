@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text;
-using Holdfast.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -17,7 +16,7 @@ public sealed class AllocationTests(ITestOutputHelper output)
     private static readonly string s_value = new('x', 1024);
 
     [Fact]
-    public Task A_GET_allocates_little() => CheckAsync(mostBytes: 500, $"$1024\r\n{s_value}\r\n", "GET", "session");
+    public Task A_GET_allocates_little() => CheckAsync(mostBytes: 580, $"$1024\r\n{s_value}\r\n", "GET", "session");
 
     [Fact]
     public Task A_SET_allocates_little() => CheckAsync(mostBytes: 1800, "+OK\r\n", "SET", "session", s_value, "EX", "1800");

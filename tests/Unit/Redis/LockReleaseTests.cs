@@ -1,5 +1,4 @@
 using Holdfast.Scripting;
-using Holdfast.Testing;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Holdfast.Health;
 using Holdfast.Hosting;
-using Holdfast.Redis.Proxies;
 using Holdfast.Sessions.Contract;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Health;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
-using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Proxying;
 using Holdfast.Redis.Sentinel;

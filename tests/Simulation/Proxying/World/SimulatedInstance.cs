@@ -4,7 +4,6 @@ using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Hosting;
-using Holdfast.Redis.Proxies;
 using Holdfast.Resp.Connections;
 using Holdfast.Sessions.Contract;
 using Holdfast.Simulation.Tests.Client;

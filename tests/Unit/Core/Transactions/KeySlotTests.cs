@@ -1,6 +1,5 @@
 using System.Reflection;
 using Holdfast.Sessions;
-using Holdfast.Testing;
 using Holdfast.Transactions;
 using Xunit;
 
