@@ -6,6 +6,7 @@ namespace Holdfast.Load.Protocol;
 internal sealed class RedisScript(Operation operation, SessionSet sessions, int batch, TimeProvider time) : IScript
 {
     private const int LifeSeconds = 86_400;
+    private const int GuidLength = 36;
 
     // Each new member or lock differs from all others, because a round can end before it is removed.
     private static int s_lastMember;
@@ -13,7 +14,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     private readonly RespBuffer _request = new();
     private readonly RespBuffer _reply = new();
     private readonly byte[] _key = new byte[SessionSet.KeyLength];
-    private readonly byte[] _springKey = [.. "spring:session:sessions:"u8, .. new byte[SessionSet.KeyLength]];
+    private readonly byte[] _springKey = [.. "spring:session:sessions:"u8, .. new byte[GuidLength]];
     private int _session;
     private int _prepared;
     private int _member;
@@ -187,9 +188,10 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         buffer.Text("sessionAttr:user"u8).Text(sessions.Value(_session));
     }
 
+    /// <summary>Holdfast takes a key for a session of Spring only if its id is a GUID.</summary>
     private byte[] SpringKey(int session)
     {
-        sessions.WriteKey(session, _springKey.AsSpan(^SessionSet.KeyLength));
+        new Guid(Key(session).AsSpan(0, 16)).TryFormat(_springKey.AsSpan(^GuidLength), out _);
         return _springKey;
     }
 
