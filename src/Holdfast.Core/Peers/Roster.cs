@@ -1,7 +1,7 @@
 namespace Holdfast.Peers;
 
 /// <summary>The instances on one storage, as far as this one knows them. The <see cref="PeerWatch"/> keeps it up to date. Thread-safe.</summary>
-/// <remarks>It needs no store, so it exists before all parts that ask it. Until the peers have been asked, it promises nothing about them.</remarks>
+/// <remarks>The roster needs no store, so the start builds it first. Until the peers have been asked, it promises nothing about them.</remarks>
 /// <param name="own">Null for a storage that only one instance can open.</param>
 internal sealed class Roster(InstanceRow? own)
 {

@@ -45,7 +45,7 @@ internal sealed partial class Transaction
     /// <summary>Returns whether the key exists. The value stays out of memory, and a new value is no conflict.</summary>
     public ValueTask<bool> ExistsAsync(SessionKey key) => FindAsync(key, Reads.Metadata, static slot => slot is not null);
 
-    /// <summary>Leaves the value with the caller, who must dispose of it, and keep it until the request has ended.</summary>
+    /// <summary>Reads an entry without a copy. The caller disposes of the value, but only after the request has ended.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Entry?> BorrowAsync(SessionKey key)
     {

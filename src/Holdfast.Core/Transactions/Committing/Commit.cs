@@ -15,7 +15,7 @@ internal abstract class Commit(Request request, in CommitPlan plan)
 
     protected int[] Flushed { get; } = plan.Flushed;
 
-    /// <summary>Those of the plan, with what the store has answered for them.</summary>
+    /// <summary>The plan's guards. After a read, each guard also has the tombstone that was found.</summary>
     protected TombstoneGuard[] Guards { get; set; } = plan.Guards;
 
     protected Request Request => request;

@@ -2,7 +2,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>What a commit demands of one tombstone, and what it leaves in its place. This type does no I/O.</summary>
+/// <summary>A commit's condition on one tombstone, and the new tombstone if the commit is a logout. This type does no I/O.</summary>
 /// <param name="Writes">The writes that the tombstone may drop.</param>
 internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes, Arrival Arrival)
 {

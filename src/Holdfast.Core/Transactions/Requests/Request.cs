@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 namespace Holdfast.Transactions.Requests;
 
 /// <summary>
-/// One or more commands on their way to the store: who waits for them, since when, and what they hold meanwhile. A transaction and its
+/// The client, the arrival and the locks of one or more commands on their way to the store. A transaction and its
 /// commit know nothing else of their caller. Use it from one thread at a time.
 /// </summary>
 internal abstract class Request(SessionService service, WaitingClient client)
