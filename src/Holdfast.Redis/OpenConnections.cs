@@ -23,13 +23,25 @@ internal sealed class OpenConnections(ConnectedClients clients, ServiceHealth he
 
     private Task _asking = Task.CompletedTask;
 
-    /// <summary>Runs until the service stops.</summary>
+    private bool HasWork => health.LeftPool is not null || clients.WithMonitors.Any(client => client.Replies.AreAwaited);
+
+    /// <summary>Runs until the service stops. The timer runs only while there is work.</summary>
     public async Task WatchAsync(CancellationToken stopping)
     {
-        using PeriodicTimer timer = new(s_tick, time);
-        while (await timer.WaitForNextTickAsync(stopping))
+        while (true)
         {
-            Tick();
+            var work = Task.WhenAny(clients.Waiting.NextAsync(), health.Leaving.NextAsync());
+            await (HasWork ? Task.CompletedTask : work.WaitAsync(stopping));
+            using PeriodicTimer timer = new(s_tick, time);
+            if (health.LeftPool is not null)
+            {
+                Tick();
+            }
+
+            while (await timer.WaitForNextTickAsync(stopping) && HasWork)
+            {
+                Tick();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Threading;
 
 namespace Holdfast.Health;
 
@@ -34,8 +35,18 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, St
     public string? LeftPool
     {
         get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
+        set
+        {
+            Interlocked.Exchange(ref field, value);
+            if (value is not null)
+            {
+                Leaving.Signal();
+            }
+        }
     }
+
+    /// <summary>Is signalled when <see cref="LeftPool"/> gets a reason.</summary>
+    public Wakeup Leaving { get; } = new();
 
     public string? DepoolReason => depooling.Current?.Reason;
 

@@ -70,7 +70,7 @@ internal sealed class Client(
     /// <summary>Whether it has subscriptions in version 2 of the protocol, and so may send only a few commands.</summary>
     public bool IsOnlySubscriber => !HasAskedForResp3 && Inbox.IsSubscribed;
 
-    public PendingReplies Replies => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
+    public PendingReplies Replies => field ?? Interlocked.CompareExchange(ref field, new(this, clients.Waiting), null) ?? field;
 
     public Dialect Dialect { get; set; } = Dialect.Plain;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Holdfast.Threading;
 
 namespace Holdfast.Redis.Clients;
 
@@ -19,6 +20,9 @@ internal sealed class ConnectedClients
     public IEnumerable<Client> All => _clients.Values.Where(client => !client.Dialect.IsMonitor).OrderBy(client => client.Id);
 
     public IEnumerable<Client> WithMonitors => _clients.Select(pair => pair.Value);
+
+    /// <summary>Is signalled when a client begins to wait for its commands.</summary>
+    public Wakeup Waiting { get; } = new();
 
     public long NextId() => Interlocked.Increment(ref _received);
 

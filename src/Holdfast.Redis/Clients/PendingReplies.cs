@@ -1,13 +1,27 @@
+using Holdfast.Threading;
+
 namespace Holdfast.Redis.Clients;
 
 /// <summary>Knows for how many ticks a connection has waited for its commands, and keeps its client from giving up. Thread-safe.</summary>
 /// <remarks>The connection sends no replies between <see cref="Begin"/> and <see cref="End"/>.</remarks>
-internal sealed class PendingReplies(Client client)
+/// <param name="ticker">Wakes the loop that calls <see cref="Tick"/>.</param>
+internal sealed class PendingReplies(Client client, Wakeup ticker)
 {
     private const int TicksPerPush = 10;
 
     private readonly Lock _lock = new();
     private int? _ticks;
+
+    public bool AreAwaited
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _ticks is not null;
+            }
+        }
+    }
 
     public void Begin()
     {
@@ -15,6 +29,8 @@ internal sealed class PendingReplies(Client client)
         {
             _ticks = 0;
         }
+
+        ticker.Signal();
     }
 
     public void End()
