@@ -314,10 +314,12 @@ internal sealed class CommitThread(
         // With less space left, RocksDB would need the reserve again at once.
         reserve.Refill(freeBytes() - DatabaseRecovery.NeededBytes, isShort: space.IsShort);
 
+        using RocksDatabase? database = current.TryAcquire();
+        database?.Pace.HasSpace = !space.IsShort && !reserve.IsInUse;
+
         // After a fault, the database may be read-only. RocksDB cannot change settings while reads run.
         if (!space.IsDiskShort && !reserve.IsInUse && recovery.Fault is null)
         {
-            using RocksDatabase? database = current.TryAcquire();
             database?.ResumeCompactions();
         }
     }

@@ -5,7 +5,7 @@ using static Holdfast.Embedded.RocksDb.NativeMethods;
 
 namespace Holdfast.Embedded.RocksDb;
 
-/// <summary>The compaction filter that lets RocksDB reclaim expired entries while it rewrites files anyway.</summary>
+/// <summary>The compaction filter that lets RocksDB reclaim expired entries while it rewrites files anyway. It also applies the <see cref="Pace"/>.</summary>
 /// <remarks>
 /// RocksDB replaces a dropped entry by a tombstone if older versions may exist in lower levels, so old values cannot return. RocksDB calls
 /// the filter on background threads. The filter must not throw.
@@ -27,6 +27,9 @@ internal sealed unsafe class ExpiryCompactionFilter : IDisposable
     }
 
     public nint Handle { get; }
+
+    /// <summary>The disk takes real time, even if a test controls the clock for expiry.</summary>
+    public CompactionPace Pace { get; } = new(TimeProvider.System);
 
     public void Dispose()
     {
@@ -59,6 +62,18 @@ internal sealed unsafe class ExpiryCompactionFilter : IDisposable
         ExpiryCompactionFilter filter = (ExpiryCompactionFilter)GCHandle.FromIntPtr(state).Target!;
         ReadOnlySpan<byte> entry = new(value, (int)valueLength);
         bool isExpired = EntryHeader.TryRead(entry, out EntryHeader header) && header.IsExpired(filter._certainMs());
-        return isExpired || ObsoleteEntries.OfThisThread?.Contains(new(key, (int)keyLength), entry) is true ? (byte)1 : (byte)0;
+        if (isExpired || ObsoleteEntries.OfThisThread?.Contains(new(key, (int)keyLength), entry) is true)
+        {
+            return 1;
+        }
+
+        if (filter.Pace.PauseAfter((long)(keyLength + valueLength)) is { Ticks: > 0 } pause)
+        {
+#pragma warning disable RS0030 // The thread belongs to RocksDB, and cannot await.
+            Thread.Sleep(pause);
+#pragma warning restore RS0030
+        }
+
+        return 0;
     }
 }

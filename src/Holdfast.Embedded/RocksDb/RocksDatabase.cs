@@ -31,6 +31,8 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
     /// <summary>Grows before each <see cref="DropFiles"/>. That ignores snapshots, so an older one may then show deleted entries.</summary>
     public int Drops => Volatile.Read(ref _drops);
 
+    public CompactionPace Pace => expiry.Pace;
+
     /// <summary>Gives up the owner's reference; completes when the last reader has left and the files are closed.</summary>
     public Task ReleaseAndCloseAsync()
     {
@@ -197,6 +199,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         rocksdb_flush(database, options, out nint error);
         rocksdb_flushoptions_destroy(options);
         ThrowOnError(error);
+        Pace.NoteFiles(ListFiles());
     }
 
     /// <summary>
