@@ -6,8 +6,7 @@ internal sealed record Pause(long Began, long Ended);
 /// <summary>Tells a process that has stood still from one that was idle, by a gap in its heartbeat. Thread-safe.</summary>
 internal sealed class PauseWatch(TimeProvider time)
 {
-    /// <summary>Half of <see cref="ShortestPause"/>, so that a beat that is a little late counts as no pause.</summary>
-    public static readonly TimeSpan BeatInterval = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan BeatInterval = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Within this time after a pause, the process has accepted and read all that waited.</summary>
     public static readonly TimeSpan LongestCatchUp = TimeSpan.FromSeconds(1);
