@@ -11,6 +11,9 @@ internal static class Silence
     /// <summary>Without a lost read as evidence, fewer users can pause together by chance.</summary>
     private const int MinSilentSessions = 10;
 
+    /// <summary>One or two new users can meet an instance by chance.</summary>
+    private const int MinNewSessions = 3;
+
     /// <summary>A restart or a failover silences all sessions for a shorter time.</summary>
     private const long MinSilenceMs = 30_000;
 
@@ -44,16 +47,21 @@ internal static class Silence
     }
 
     /// <summary>The older sessions fall silent, and logins rise. That follows a new secret or name of the cookie, but also a change of users.</summary>
+    /// <remarks>A visitor who has loaded only one page has not fallen silent.</remarks>
     public static MassLoss? FindOfOlderSessions(Population users) =>
         LossRule.Largest(
             from cutMs in users.Moments
             where users.NowMs - cutMs >= Math.Max(MinSilenceMs, users.ReturnMs)
             let beganMs = cutMs - RolloutMs
             let older = users.Sessions.FindAll(one =>
-                one.FirstUseMs < beganMs && one.LastSeenMs > beganMs - users.ReturnMs && !one.HasSuccessor
+                one.FirstUseMs < beganMs
+                && one.SecondPageMs <= cutMs
+                && one.LastSeenMs > beganMs - users.ReturnMs
+                && !one.HasSuccessor
             )
             let silent = older.Count(one => IsSilentSince(one, cutMs))
             where silent >= Math.Max(MinSilentSessions, MinSilentShare * older.Count) && users.HaveLoginsRisen(beganMs, silent)
+            where AreNewSessionsInUse(users, beganMs, cutMs)
             select new MassLoss(
                 new(LossCause.ChangedCookies, cutMs),
                 older[0].Shape.Database,
@@ -62,6 +70,10 @@ internal static class Silence
                 cutMs
             )
         );
+
+    /// <summary>If the new sessions are silent too, the application has only turned to another instance.</summary>
+    private static bool AreNewSessionsInUse(Population users, long beganMs, long cutMs) =>
+        users.Sessions.Count(one => one.LoginMs >= beganMs && one.IsLive && one.LastHitMs > cutMs) >= MinNewSessions;
 
     /// <summary>A user who has logged out is not lost. But Django also deletes a session whose login it rejects.</summary>
     private static bool IsSilentSince(WatchedSession session, long cutMs) =>

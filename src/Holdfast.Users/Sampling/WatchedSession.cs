@@ -36,6 +36,9 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
 
     public long FirstUseMs { get; } = firstUseMs;
 
+    /// <summary>When a later page has first found it; null if its user has loaded only one page.</summary>
+    public long? SecondPageMs { get; private set; }
+
     public long LastUseMs { get; private set; } = firstUseMs;
 
     public long LastHitMs { get; private set; } = firstUseMs;
@@ -81,6 +84,7 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
     {
         if (use.Read == KeyRead.Hit)
         {
+            SecondPageMs ??= nowMs - FirstUseMs >= Spans.PageMs ? nowMs : null;
             _pauses += nowMs - LastHitMs >= Spans.SameRequestMs ? 1 : 0;
             Loss =
                 Loss is { Elsewhere: not null } loss && (IsOfSamePage(loss.AtMs, nowMs) || nowMs - loss.AtMs > Spans.InUseMs)

@@ -79,6 +79,32 @@ public sealed class SilenceTests : IDisposable
         Assert.Equal(Impact.UsersLost, Assert.Single(ClientFindings.OfUsers(_watch.Read())).Impact);
     }
 
+    [Fact]
+    public async Task Visitors_who_leave_after_one_page_are_no_ticket()
+    {
+        LogIn(Enumerable.Range(0, 60));
+        await BrowseAsync(Enumerable.Range(0, 60), seconds: 2);
+        await BrowseAsync([], seconds: 10);
+
+        LogIn(Enumerable.Range(60, 20));
+        await BrowseAsync(Enumerable.Range(60, 20), seconds: 90);
+
+        Assert.Null(_watch.Read().Loss);
+    }
+
+    [Fact]
+    public async Task An_application_that_turns_to_another_instance_after_some_logins_is_no_ticket()
+    {
+        LogIn(Enumerable.Range(0, 60));
+        await BrowseAsync(Enumerable.Range(0, 60), seconds: 10);
+        LogIn(Enumerable.Range(60, 20));
+        await BrowseAsync(Enumerable.Range(0, 80), seconds: 6);
+
+        await BrowseAsync([], seconds: 90);
+
+        Assert.Null(_watch.Read().Loss);
+    }
+
     private SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"{_prefix}{user:x32}");
 
     private async Task MeetTroubleAsync(Trouble trouble)
