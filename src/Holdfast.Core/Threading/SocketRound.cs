@@ -38,6 +38,9 @@ internal sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletio
     /// <summary>Await it to continue on the present socket thread, at the end of a round. On any other thread, it does not wait.</summary>
     public static SocketRound Current => s_current ?? s_none;
 
+    /// <summary>Await it to leave a thread with a job of its own, such as the journal's, for this round. Socket threads and the pool go on.</summary>
+    public SocketRound Return => s_current is null && !Thread.CurrentThread.IsThreadPoolThread ? this : s_none;
+
     public bool IsCompleted => requestEnd is null || (_skipsLeft > 0 && _skipsLeft-- > 0);
 
     /// <summary>Whether anything waits for <see cref="End"/>.</summary>

@@ -15,7 +15,8 @@ namespace Holdfast.Embedded.Commit;
 /// This is not a thread of the pool, because fsync blocks. A batch never waits to become larger: writes that arrive during one
 /// fsync form the next batch.
 /// <para>
-/// In the server, this thread also completes the writes, which gives 1.08 times the rate of SET with 32 clients. On two cores,
+/// In the server, this thread also completes the writes, which gives 1.08 times the rate of SET with 32 clients. Each
+/// caller then returns to its socket thread, so its bookkeeping does not delay the next sync. On two cores,
 /// these variants were slower: waiting for more writes, a second thread for the fsync, and relaxed writes on the request's
 /// thread. Nothing was gained by encrypting on the request's thread, or by a higher priority or a fixed processor for this one.
 /// </para>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Running;
@@ -23,7 +24,7 @@ internal static class Runner
             {
                 if (attempt is Attempt.InDoubt doubt)
                 {
-                    attempt = await Committer.ConcludeAsync(work, doubt.Resolve(work.Token));
+                    attempt = await Committer.ConcludeAsync(work, await doubt.Resolve(work.Token));
                 }
                 else if ((attempt = Queueing.FindLockOfNamedKeys(work)) is null)
                 {
@@ -31,6 +32,13 @@ internal static class Runner
                     work.Transaction.Begin();
                     await work.RunAsync();
                     attempt = Queueing.FindLockOfChanges(work) ?? await Committer.EndAsync(work);
+                    if (attempt is null)
+                    {
+                        var round = SocketRound.Current;
+                        var answer = await work.Commit!.SendAsync(work.WasCommitRefused);
+                        await round.Return; // the journal's thread has brought the answer, and the next sync waits for it
+                        attempt = await Committer.ConcludeAsync(work, answer);
+                    }
                 }
             }
             catch (OperationException limit) when (work is { Transaction.HasUncheckedReads: true, HasSentCommit: false })
