@@ -23,6 +23,8 @@ public sealed class AllocationTests(ITestOutputHelper output)
 
     private async Task CheckAsync(int mostBytes, string reply, params string[] command)
     {
+        // .NET pools the states of async methods for each processor, so a request that changes processors allocates more by chance.
+        using OneCore core = new();
         await using var server = await EmbeddedServer.StartAsync();
         await using var first = await server.ConnectAsync();
         await first.AskAsync("SET", "session", s_value);
