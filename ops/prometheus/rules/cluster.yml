@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: 'Coordinator {{ $labels.coordinator }} cannot reach a quorum that others reach, and users are hurt: {{ $value | humanizePercentage }} of what it is asked fails'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#coordinatorcannotreachquorum
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#coordinatorcannotreachquorum
       - alert: CoordinatorCannotReachQuorum
         expr: coordinator:holdfast_refuses_quorum:ratio and on (job) job:holdfast_finds_quorum:ratio_min
         for: 30s
@@ -43,7 +43,7 @@ groups:
         annotations:
           summary: 'Coordinator {{ $labels.coordinator }} cannot reach a quorum that others reach; it is left out, and no user is hurt'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#coordinatorcannotreachquorum
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#coordinatorcannotreachquorum
       - alert: ClusterCannotServeQuorum
         expr: |
           max by (job) (holdfast_cql_unavailable_ranges) > 0
@@ -53,7 +53,7 @@ groups:
         annotations:
           summary: 'No coordinator reaches a quorum for some of the sessions of {{ $labels.job }}: their requests wait and fail'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#clustercannotservequorum
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#clustercannotservequorum
       - alert: LocalDataCenterLost
         # An operator took the instance out of use, so no user needs its data centre: InstanceDepooled is enough.
         expr: max by (job, data_center) (holdfast_cql_data_center_in_use{local="no"} unless on (job, instance) holdfast_depooled == 1) == 1
@@ -62,7 +62,7 @@ groups:
         annotations:
           summary: 'No Cassandra node of the local data centre serves {{ $labels.job }}: its sessions are read and written in {{ $labels.data_center }}'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#localdatacenterlost
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#localdatacenterlost
       - alert: CoordinatorOutForLong
         # By instance: short absences of several instances in turn are no long one.
         expr: sum by (job, instance, coordinator) (holdfast_coordinator_state{state="Up"}) == 0
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: 'Coordinator {{ $labels.coordinator }} has taken no traffic of {{ $labels.instance }} for a quarter of an hour'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#coordinatoroutforlong
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#coordinatoroutforlong
       - alert: ClockOffset
         # From 10 ms on, beyond the uncertainty. Older instances do not report one: theirs is at most 26 ms.
         expr: |
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: 'The clocks of {{ $labels.instance }} and coordinator {{ $labels.coordinator }} differ by {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#clockoffset
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#clockoffset
       - alert: CassandraDiskNearlyFull
         # Cassandra repeats the warning every 30 minutes, and to one client only: the sum over all instances has it.
         expr: sum by (job) (increase(holdfast_cql_disk_warnings_total[1h])) > 0
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: 'Cassandra warns {{ $labels.job }} that the disk of a replica is nearly full: soon it refuses writes and deletes'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#cassandradisknearlyfull
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#cassandradisknearlyfull
       - alert: DeletesLocalOnly
         # After 3 hours, Cassandra keeps no more hints (max_hint_window). The range is long because few users log out at night.
         expr: sum by (job) (increase(holdfast_deletes_local_only_total[30m])) > 0
@@ -99,4 +99,4 @@ groups:
         annotations:
           summary: 'Deletes of {{ $labels.job }} have reached only the local data centre for 3 hours: run a repair in the other one before it serves'
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#deleteslocalonly
+          runbook_url: https://holdfast.example/docs/fix/cassandra.md#deleteslocalonly

@@ -63,7 +63,7 @@ groups:
             "sort_desc(topk(3, prefix:holdfast_written_bytes:growth1d{job=%q} > on (job) group_left () 0.1 * job:holdfast_size:bytes1d{of='writes'}))"
             $labels.job) }} {{ .Labels.prefix }} (+{{ humanize .Value }}B a day){{ else }} no single prefix{{ end }}
           dashboard: https://grafana.example/d/holdfast-workload
-          runbook_url: https://holdfast.example/docs/fix/README.md#unusualgrowth
+          runbook_url: https://holdfast.example/docs/fix/disks.md#unusualgrowth
 
       # Compaction and vacuum make the free space a saw-tooth, and a disk is full at the tip of a tooth. So the rules follow each day's lowest point.
       - record: disk:holdfast_database_free:ratio
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: 'The disk {{ $labels.mountpoint }} of the database host {{ $labels.instance }} was {{ $value | humanizePercentage }} full within the last day'
           dashboard: https://grafana.example/d/holdfast-workload
-          runbook_url: https://holdfast.example/docs/fix/README.md#databasediskfilling
+          runbook_url: https://holdfast.example/docs/fix/disks.md#databasediskfilling
       # Five days leave three if the growth speeds up. A tooth that lasts for days is no trend, unless it goes lower than all earlier ones.
       # With less than three days of history, the first tooth would pass for a trend.
       - alert: DatabaseDiskFilling
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: 'The disk {{ $labels.mountpoint }} of the database host {{ $labels.instance }} will be full within five days, as it fills now'
           dashboard: https://grafana.example/d/holdfast-workload
-          runbook_url: https://holdfast.example/docs/fix/README.md#databasediskfilling
+          runbook_url: https://holdfast.example/docs/fix/disks.md#databasediskfilling
 
       - alert: DatabaseDisksUnwatched
         expr: |
@@ -106,7 +106,7 @@ groups:
         annotations:
           summary: 'Prometheus knows no node_exporter of the database of {{ $labels.job }}: nothing forecasts when its disks are full'
           dashboard: https://grafana.example/d/holdfast-workload
-          runbook_url: https://holdfast.example/docs/fix/README.md#databasedisksunwatched
+          runbook_url: https://holdfast.example/docs/fix/disks.md#databasedisksunwatched
       - alert: DatabaseDisksUnwatched
         expr: up{job="holdfast-node"} unless on (job, instance) disk:holdfast_database_free:ratio
         for: 1h
@@ -114,4 +114,4 @@ groups:
         annotations:
           summary: 'The node_exporter at {{ $labels.instance }} reports no disk: nothing forecasts when the disks of that database host are full'
           dashboard: https://grafana.example/d/holdfast-workload
-          runbook_url: https://holdfast.example/docs/fix/README.md#databasedisksunwatched
+          runbook_url: https://holdfast.example/docs/fix/disks.md#databasedisksunwatched

@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} finds no primary of PostgreSQL: it stores no session'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgresnoprimary
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgresnoprimary
       - alert: PostgresCommitsWaiting
         expr: max by (job) (holdfast_postgres_commits_waiting) == 1
         for: 15s
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: 'The primary waits for a synchronous standby: nobody can log in or out'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgrescommitswaiting
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgrescommitswaiting
       - alert: PostgresSecondPrimary
         expr: max by (job, host) (holdfast_postgres_host_state{state=~"replaced|rival"}) == 1
         for: 15s
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: '{{ $labels.host }} runs as a primary beside another one: logouts can be undone'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgressecondprimary
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgressecondprimary
       - alert: PostgresHostOut
         expr: sum by (job, instance, host) (holdfast_postgres_host_state{state=~"down|silent|starting|unfollowed"}) == 1
         for: 10m
@@ -33,7 +33,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} has not been able to use {{ $labels.host }} for ten minutes'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgreshostout
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgreshostout
       - alert: PostgresNoSynchronousStandby
         expr: |
           max by (job) (holdfast_postgres_required_standbys) == 0
@@ -43,7 +43,7 @@ groups:
         annotations:
           summary: 'No commit waits for a standby: a failover would lose the newest sessions'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgresnosynchronousstandby
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgresnosynchronousstandby
       - alert: PostgresStandbyReadsUnready
         expr: holdfast_postgres_standby_reads_unready == 1
         for: 30m
@@ -51,7 +51,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} could not read from the standbys if the primary fell silent'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgresstandbyreadsunready
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgresstandbyreadsunready
       - alert: PostgresClockWrong
         expr: max by (job, instance, clock) (abs(holdfast_postgres_clock_ahead_seconds)) > 0
         for: 10s
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} finds the clock of {{ $labels.clock }} wrong by {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgresclockwrong
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgresclockwrong
       # The first part needs postgres.patroni_port. Only the set-up of 'holdfast setup' has the job of the rest.
       - alert: PostgresFailoverUnready
         expr: |
@@ -71,4 +71,4 @@ groups:
         annotations:
           summary: 'Losing a machine could stop all writes: {{ with $labels.cause }}a failover would not work (cause: {{ . }}), and holdfast status has the remedy{{ else }}Patroni or etcd does not work on {{ $labels.instance }}{{ end }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#postgresfailoverunready
+          runbook_url: https://holdfast.example/docs/fix/postgres.md#postgresfailoverunready

@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: 'Alerting works'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#watchdog
+          runbook_url: https://holdfast.example/docs/fix/monitoring.md#watchdog
       - alert: TargetAbsent
         expr: absent(up{job="holdfast"})
         for: 30s
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: 'Prometheus knows no instance of {{ $labels.job }} at all: with no instance there are no metrics either'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#targetabsent
+          runbook_url: https://holdfast.example/docs/fix/monitoring.md#targetabsent
       - alert: NoReadyInstance
         expr: |
           sum by (job) (holdfast_ready) == 0
@@ -27,7 +27,7 @@ groups:
         annotations:
           summary: 'No instance of {{ $labels.job }} is ready: nobody can log in or save'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#noreadyinstance
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#noreadyinstance
       - alert: InstanceDown
         expr: up{job="holdfast"} == 0
         for: 2m
@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} does not answer Prometheus'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#instancedown
+          runbook_url: https://holdfast.example/docs/fix/instances.md#instancedown
       - alert: InstanceDepooled
         expr: holdfast_depooled == 1
         for: 1h
@@ -43,7 +43,7 @@ groups:
         annotations:
           summary: 'An operator took {{ $labels.instance }} out of use more than an hour ago: {{ $labels.reason }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#instancedepooled
+          runbook_url: https://holdfast.example/docs/fix/instances.md#instancedepooled
       - alert: InstanceLeftPool
         expr: holdfast_left_pool == 1
         for: 30s
@@ -51,7 +51,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} cannot read the storage, and has left the pool'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#instanceleftpool
+          runbook_url: https://holdfast.example/docs/fix/instances.md#instanceleftpool
       # Waiting pages send no more requests, so an outage takes little of the budget. A failover of 15 s pages nobody.
       - alert: CommandsWaiting
         expr: sum by (job) (holdfast_redis_waiting_commands) > 0
@@ -60,7 +60,7 @@ groups:
         annotations:
           summary: 'Redis commands of {{ $labels.job }} wait for the storage: pages hang, and users are logged out when the wait ends'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#commandswaiting
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#commandswaiting
       - alert: CertificateExpires
         expr: holdfast_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m
@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: 'The certificate in {{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#certificateexpires
+          runbook_url: https://holdfast.example/docs/fix/instances.md#certificateexpires
       # The instance has already confirmed the loss, so there is no "for". Instances that see the same cause share one alert.
       - alert: UsersLoggedOut
         expr: max by (job, cause) (holdfast_users_lost{cause!="changed_cookies"}) == 1
@@ -76,7 +76,7 @@ groups:
         annotations:
           summary: 'Many users of {{ $labels.job }} have lost their sessions at once. The likely cause is {{ $labels.cause }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#usersloggedout
+          runbook_url: https://holdfast.example/docs/fix/logged-out.md#usersloggedout
       # This cause is only inferred from silence. One group of users that replaces another looks the same.
       - alert: SessionsReplaced
         expr: max by (job) (holdfast_users_lost{cause="changed_cookies"}) == 1
@@ -84,14 +84,14 @@ groups:
         annotations:
           summary: 'The older sessions of {{ $labels.job }} have fallen silent, and logins have risen: a deployment may have changed the cookie'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#sessionsreplaced
+          runbook_url: https://holdfast.example/docs/fix/logged-out.md#sessionsreplaced
       - alert: SessionLoss
         expr: increase(holdfast_session_loss_confirmed_total[15m]) > 0
         labels: { severity: page }
         annotations:
           summary: 'Instance {{ $labels.instance }} has lost {{ printf "%.0f" $value }} of its own sentinel sessions: users are losing theirs'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#sessionloss
+          runbook_url: https://holdfast.example/docs/fix/logged-out.md#sessionloss
       # By instance, which may be the only one that is cut off, and over all steps, which a canary may fail in turn.
       - alert: CanaryFailing
         expr: |
@@ -105,7 +105,7 @@ groups:
             "sort_desc(sum by (step) (increase(holdfast_canary_runs_total{job=%q, instance=%q, coordinator=%q, result='failed'}[2m])) > 0)"
             $labels.job $labels.instance $labels.coordinator) }} {{ .Labels.step }}{{ end }}
           dashboard: https://grafana.example/d/holdfast-coordinators
-          runbook_url: https://holdfast.example/docs/fix/README.md#canaryfailing
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#canaryfailing
       # What watches has an interval, and an age since it last found something out. Nobody has them who has switched it off.
       - alert: WatchStopped
         expr: holdfast_canary_age_seconds > 3 * holdfast_canary_interval_seconds + 60
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: 'The canaries of {{ $labels.instance }} have not ended a round for {{ $value | humanizeDuration }}: whether it can write, read and delete is not known'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#watchstopped
+          runbook_url: https://holdfast.example/docs/fix/monitoring.md#watchstopped
       # Each round reads sentinel sessions. The five minutes allow for a storage that was away.
       - alert: WatchStopped
         expr: holdfast_session_sentinel_age_seconds > 3 * holdfast_session_sentinel_interval_seconds + 300
@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: 'No sentinel session of {{ $labels.instance }} has been looked for with success for {{ $value | humanizeDuration }}: a loss of sessions would not be noticed'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#watchstopped
+          runbook_url: https://holdfast.example/docs/fix/monitoring.md#watchstopped
       # Started again by itself; but the same fault may come back, and meanwhile something is not watched.
       - alert: BackgroundLoopFailing
         expr: increase(holdfast_background_failures_total[15m]) > 0
@@ -131,7 +131,7 @@ groups:
         annotations:
           summary: 'The background loop {{ $labels.loop }} of {{ $labels.instance }} failed {{ printf "%.0f" $value }} times in 15 minutes'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#backgroundloopfailing
+          runbook_url: https://holdfast.example/docs/fix/monitoring.md#backgroundloopfailing
       - alert: DiskFilling
         expr: 1 - holdfast_embedded_disk_free_bytes / holdfast_embedded_disk_size_bytes > 0.7
         for: 5m
@@ -139,7 +139,7 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#diskfilling
+          runbook_url: https://holdfast.example/docs/fix/disks.md#diskfilling
       - alert: DiskFilling
         expr: |
           predict_linear(holdfast_embedded_disk_free_bytes[6h], 3 * 86400) < 0
@@ -149,7 +149,7 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.instance }} will be full within three days, as it fills now'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#diskfilling
+          runbook_url: https://holdfast.example/docs/fix/disks.md#diskfilling
       # A failed backup is tried again within ten minutes, so one failure is no alert.
       - alert: BackupFailing
         expr: holdfast_embedded_backup_failing == 1
@@ -158,7 +158,7 @@ groups:
         annotations:
           summary: 'Scheduled backups of {{ $labels.instance }} have had errors for 30 minutes'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#backupfailing
+          runbook_url: https://holdfast.example/docs/fix/disks.md#backupfailing
       # Also finds a backup that hangs, and a server that restarts before each one is complete.
       - alert: BackupFailing
         expr: holdfast_embedded_backup_age_seconds > 2 * holdfast_embedded_backup_interval_seconds
@@ -167,7 +167,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} has made no scheduled backup for {{ $value | humanizeDuration }}'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#backupfailing
+          runbook_url: https://holdfast.example/docs/fix/disks.md#backupfailing
       # Most frameworks swallow the errors of their store, so one refusal is enough. What client libraries only probe is not counted.
       - alert: RequestsRefused
         expr: increase(holdfast_refusals_total[1h]) > 0
@@ -175,7 +175,7 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} refused {{ printf "%.0f" $value }} requests in an hour ({{ $labels.kind }}): the application may not show it'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#requestsrefused
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#requestsrefused
       - alert: LogErrors
         expr: sum by (job, instance) (increase(holdfast_log_messages_total{level=~"ERROR|FATAL"}[5m])) > 30
         for: 1m
@@ -183,4 +183,4 @@ groups:
         annotations:
           summary: 'Instance {{ $labels.instance }} has logged {{ $value | humanize }} errors in five minutes'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#logerrors
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#logerrors

@@ -74,7 +74,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} fails or delays {{ $value | humanizePercentage }} of its requests: a month of budget in two days'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburnsfast
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#budgetburnsfast
       - alert: BudgetBurns
         expr: |
           job:holdfast_slo_bad:ratio_rate6h > 6 * 0.0005
@@ -84,7 +84,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} fails or delays {{ $value | humanizePercentage }} of its requests: a month of budget in five days'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburns
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#budgetburns
       - alert: BudgetBurnsSlowly
         expr: |
           job:holdfast_slo_bad:ratio_rate3d > 0.0005
@@ -94,4 +94,4 @@ groups:
         annotations:
           summary: '{{ $labels.job }} has failed or delayed {{ $value | humanizePercentage }} of three days of requests: more than the objective allows'
           dashboard: https://grafana.example/d/holdfast-overview
-          runbook_url: https://holdfast.example/docs/fix/README.md#budgetburnsslowly
+          runbook_url: https://holdfast.example/docs/fix/pages-fail.md#budgetburnsslowly

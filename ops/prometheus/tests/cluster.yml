@@ -33,7 +33,7 @@ tests:
             exp_annotations:
               summary: "Coordinator 10.0.0.1:9042 cannot reach a quorum that others reach, and users are hurt: 100% of what it is asked fails"
               dashboard: https://grafana.example/d/holdfast-coordinators
-              runbook_url: https://holdfast.example/docs/fix/README.md#coordinatorcannotreachquorum
+              runbook_url: https://holdfast.example/docs/fix/cassandra.md#coordinatorcannotreachquorum
 
   - name: the same coordinator back from its reboot, never proven, makes a ticket
     interval: 5s

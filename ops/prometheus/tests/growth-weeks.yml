@@ -48,12 +48,12 @@ tests:
             exp_annotations:
               summary: 'The size of the writes of holdfast has reached 2.2 times the usual. The writes have grown most under: loginwiki:MWSession: (+26.59GB a day)'
               dashboard: https://grafana.example/d/holdfast-workload
-              runbook_url: https://holdfast.example/docs/fix/README.md#unusualgrowth
+              runbook_url: https://holdfast.example/docs/fix/disks.md#unusualgrowth
           - exp_labels: { job: holdfast, of: disks, severity: ticket }
             exp_annotations:
               summary: 'The size of the disks of holdfast has reached 3.4 times the usual. The writes have grown most under: loginwiki:MWSession: (+26.59GB a day)'
               dashboard: https://grafana.example/d/holdfast-workload
-              runbook_url: https://holdfast.example/docs/fix/README.md#unusualgrowth
+              runbook_url: https://holdfast.example/docs/fix/disks.md#unusualgrowth
 
   - name: the same growth, but slow at first and fast at the end
     interval: 1h
@@ -173,4 +173,4 @@ tests:
             exp_annotations:
               summary: 'The size of the table of holdfast has reached 3.0 times the usual. The writes have grown most under: no single prefix'
               dashboard: https://grafana.example/d/holdfast-workload
-              runbook_url: https://holdfast.example/docs/fix/README.md#unusualgrowth
+              runbook_url: https://holdfast.example/docs/fix/disks.md#unusualgrowth

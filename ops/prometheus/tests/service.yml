@@ -158,7 +158,7 @@ tests:
             exp_annotations:
               summary: The canary of a through 10.0.0.1:9042 fails to write read
               dashboard: https://grafana.example/d/holdfast-coordinators
-              runbook_url: https://holdfast.example/docs/fix/README.md#canaryfailing
+              runbook_url: https://holdfast.example/docs/fix/pages-fail.md#canaryfailing
 
   - name: one failed run of a canary is nothing
     interval: 10s

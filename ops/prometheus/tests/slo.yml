@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: "holdfast fails or delays 2.825% of its requests: a month of budget in two days"
               dashboard: https://grafana.example/d/holdfast-overview
-              runbook_url: https://holdfast.example/docs/fix/README.md#budgetburnsfast
+              runbook_url: https://holdfast.example/docs/fix/pages-fail.md#budgetburnsfast
 
   - name: it is over, and the long window still remembers it
     interval: 1m

@@ -84,7 +84,7 @@ def summary(day, prefixes, **factors):
         "            exp_annotations:\n"
         f"              summary: 'The size of the {of} of holdfast has reached {factor} times the usual. The writes have grown most under: {prefixes}'\n"
         "              dashboard: https://grafana.example/d/holdfast-workload\n"
-        "              runbook_url: https://holdfast.example/docs/fix/README.md#unusualgrowth\n"
+        "              runbook_url: https://holdfast.example/docs/fix/disks.md#unusualgrowth\n"
         for of, factor in factors.items()
     )
     return f"    alert_rule_test:\n      - eval_time: {day}d\n        alertname: UnusualGrowth\n        exp_alerts:\n{alerts}"

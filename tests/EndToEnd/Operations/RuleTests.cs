@@ -79,7 +79,8 @@ public sealed class RuleTests
     [MemberData(nameof(Names))]
     public void Every_alert_says_how_bad_it_is_what_happened_and_where_to_read_on(string name)
     {
-        string[] anchors = [.. File.ReadLines(RepositoryRoot.Combine("docs/fix/README.md"))
+        string page = RunbookTests.PageOf(name);
+        string[] anchors = [.. File.ReadLines(RepositoryRoot.Combine("docs", "fix", page))
             .Where(line => line.StartsWith('#')).Select(line => line.TrimStart('#', ' ').ToLowerInvariant().Replace(' ', '-'))];
         string[] dashboards = [.. Dashboards.All.Select(dashboard => dashboard.Uid)];
         Assert.All(AlertRules.Alerts.Where(alert => alert.Name == name), alert =>
@@ -88,7 +89,7 @@ public sealed class RuleTests
             Assert.NotEmpty(alert.Annotations["summary"]);
             Assert.Contains(alert.Annotations["dashboard"].Split('/')[^1], dashboards);
             string[] parts = alert.Annotations["runbook_url"].Split('#');
-            Assert.EndsWith("/docs/fix/README.md", parts[0], StringComparison.Ordinal);
+            Assert.EndsWith($"/docs/fix/{page}", parts[0], StringComparison.Ordinal);
             Assert.Equal(name.ToLowerInvariant(), parts[1]);
             Assert.Single(anchors, anchor => anchor == parts[1]);
         });

@@ -56,14 +56,26 @@ public sealed partial class LinkTests
         Assert.Equal(["kasks-ok-to-stop-again"], Anchors(Page));
     }
 
+    [Fact]
+    public void An_anchor_can_be_written_in_HTML_but_not_in_code()
+    {
+        const string Page = "# One\n| <a id=\"two\"></a>Two | `<a id=\"no\"></a>` |\n```html\n<a id=\"no\"></a>\n```\n";
+
+        Assert.Equal(["one", "two"], Anchors(Page));
+    }
+
     private static IEnumerable<string> Links(string page) =>
         Link().Matches(CodeSpan().Replace(CodeBlock().Replace(page, ""), "")).Select(link => link.Groups[1].Value);
 
-    /// <summary>As GitHub makes them.</summary>
-    private static IEnumerable<string> Anchors(string page) =>
-        Heading()
-            .Matches(CodeBlock().Replace(page, ""))
-            .Select(heading => Punctuation().Replace(heading.Groups[1].Value, "").Replace(' ', '-').ToLowerInvariant());
+    /// <summary>Those that GitHub makes from the headings, and then those that are written in HTML.</summary>
+    private static IEnumerable<string> Anchors(string page)
+    {
+        string text = CodeBlock().Replace(page, "");
+        return Heading()
+            .Matches(text)
+            .Select(heading => Punctuation().Replace(heading.Groups[1].Value, "").Replace(' ', '-').ToLowerInvariant())
+            .Concat(HtmlAnchor().Matches(CodeSpan().Replace(text, "")).Select(anchor => anchor.Groups[1].Value));
+    }
 
     private static bool Exists(string page, string link)
     {
@@ -88,6 +100,9 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"^#+ (.+)$", RegexOptions.Multiline)]
     private static partial Regex Heading();
+
+    [GeneratedRegex(@"<a id=""([\w-]+)"">")]
+    private static partial Regex HtmlAnchor();
 
     [GeneratedRegex(@"[^\w\- ]")]
     private static partial Regex Punctuation();
