@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Holdfast.Cql.Tests.Execution;
 
-/// <summary>docs/storage/cassandra.md lists Cassandra's errors. The client must handle each error as listed.</summary>
+/// <summary>docs/internals/design/cassandra.md lists Cassandra's errors. The client must handle each error as listed.</summary>
 public sealed class RunbookErrorsTests
 {
     /// <summary>A code that the specifications do not have.</summary>
@@ -31,7 +31,7 @@ public sealed class RunbookErrorsTests
             !RetryPolicy.Retryable.Contains(result) ? "^no retry$" : result.IsUnsent() ? "^another.*at once" : "^another|^the same write again", row[3]);
     }
 
-    private static IEnumerable<string[]> Rows() => File.ReadLines(RepositoryRoot.Combine("docs", "storage", "cassandra.md"))
+    private static IEnumerable<string[]> Rows() => File.ReadLines(RepositoryRoot.Combine("docs", "internals", "design", "cassandra.md"))
         .SkipWhile(line => line != "## What each of Cassandra's errors means here").Skip(1)
         .TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal))
         .Where(line => line.StartsWith('|'))
