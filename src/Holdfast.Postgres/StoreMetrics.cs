@@ -21,18 +21,18 @@ internal sealed class StoreMetrics : IDisposable
     public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
     {
         Meter meter = meters?.Create(MeterName) ?? (_ownMeter = new Meter(MeterName));
-        _statements = Counter("statements", "Statements for reads or writes. Each one carries all requests that were waiting");
+        _statements = Counter("statements", "SQL statements for reads or writes. Each one carries all waiting requests");
         _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
         _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
         _removed = Counter("removed_entries", "Expired entries that this instance has removed");
         _standbyReads = Counter(
             "standby_reads",
-            "Reads that postgres.standby_reads has answered while they waited for the primary"
+            "Reads that were answered through postgres.standby_reads, because the primary did not answer"
         );
         meter.CreateObservableGauge(
             "holdfast_postgres_standby_reads_unready",
             () => _areStandbyReadsReady?.Invoke() is false ? 1 : 0,
-            description: "1 if postgres.standby_reads is on, but reads would wait for a silent primary"
+            description: "1 if postgres.standby_reads is on, but no standby could answer reads if the primary failed now"
         );
         meter.CreateObservableCounter(
             "holdfast_postgres_promotions",
@@ -47,7 +47,7 @@ internal sealed class StoreMetrics : IDisposable
         meter.CreateObservableGauge(
             "holdfast_postgres_clock_ahead_seconds",
             () => hosts.Clock.Deviations.Select(clock => new Measurement<double>(clock.AheadMs / 1000.0, ClockLabel(clock.Name))),
-            description: "How far a clock is ahead of the time by which sessions expire; 0 while it is within a second"
+            description: "How far this clock is ahead of the time that Holdfast uses for expiry; 0 if within a second"
         );
         Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Guaranteed);
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);

@@ -59,19 +59,19 @@ internal sealed class ProxyMetrics
             "holdfast_proxy_lost_transactions_total",
             () => Read(Counted.LostTransactions),
             null,
-            "Transactions that the proxy has ended without effect, as after a lost WATCH."
+            "Transactions that the proxy has aborted, for example because a WATCH was lost."
         );
         _ = meter.CreateObservableCounter(
             "holdfast_proxy_resubscriptions_total",
             () => Read(Counted.Resubscriptions),
             null,
-            "Subscribers that the proxy has subscribed on a new link. They miss the messages in between."
+            "Subscribers that the proxy has moved to a new connection. They miss the messages in between."
         );
         _ = meter.CreateObservableCounter(
             "holdfast_proxy_ejections_total",
             () => proxy.Pool.Ejections,
             null,
-            "Times the proxy ejected an instance for failing commands that another instance could serve."
+            "Times the proxy stopped using an instance, because it failed commands that another could serve."
         );
     }
 

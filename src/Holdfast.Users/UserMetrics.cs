@@ -20,13 +20,13 @@ internal static class UserMetrics
             "holdfast_logins_total",
             () => users.Read().Logins,
             null,
-            "New sessions that were read again."
+            "Logins, counted as new sessions that were read again."
         );
         meter.CreateObservableCounter(
             "holdfast_logouts_total",
             () => users.Read().Logouts,
             null,
-            "Sessions in use that a client has deleted."
+            "Logouts, counted as deletes of sessions that were in use."
         );
         meter.CreateObservableCounter(
             "holdfast_flushes_total",
@@ -44,7 +44,7 @@ internal static class UserMetrics
             "holdfast_users_lost",
             () => Measure(users.Read().Loss),
             null,
-            "1 for the likely cause while the alarm for lost users is on."
+            "1 while the alarm reports that users were logged out. The label gives the likely cause."
         );
     }
 

@@ -35,24 +35,24 @@ internal sealed class Canary
             "holdfast_canary_runs",
             ReadRuns,
             "{run}",
-            "Canaries through each coordinator by result, and the step that failed"
+            "Checks with a test session, by coordinator, by result, and by the step that failed"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_canary_age_seconds",
             () => _time.GetElapsedTime(Volatile.Read(ref _roundEnded)).TotalSeconds,
             "s",
-            "How long ago the last round of canaries ended, with any result"
+            "Time since the last check with test sessions ended, with any result"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_canary_interval_seconds",
             () => checks.Interval.TotalSeconds,
             "s",
-            "How often a round of canaries is to begin"
+            "The setting canary.interval"
         );
         _duration = meter.CreateHistogram(
             "holdfast_canary_duration_seconds",
             "s",
-            "Duration of a canary that succeeded: write, read back and delete",
+            "Time to write, read and delete a test session, if that succeeded",
             advice: new InstrumentAdvice<double>
             {
                 HistogramBucketBoundaries = [.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5],

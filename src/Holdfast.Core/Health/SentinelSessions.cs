@@ -45,9 +45,9 @@ internal sealed class SentinelSessions
         _lost = meter.CreateCounter<long>(
             "holdfast_session_loss_confirmed",
             "{session}",
-            "Sentinel sessions that were acknowledged and gone before their time"
+            "Test sessions that the storage had confirmed, but lost before they expired"
         );
-        _reads = meter.CreateCounter<long>("holdfast_session_sentinel_reads", "{read}", "Reads of sentinel sessions by result");
+        _reads = meter.CreateCounter<long>("holdfast_session_sentinel_reads", "{read}", "Reads of test sessions, by result");
 
         // Alerts need series that exist.
         _lost.Add(0);
@@ -58,13 +58,13 @@ internal sealed class SentinelSessions
             "holdfast_session_sentinel_age_seconds",
             () => _time.GetElapsedTime(Volatile.Read(ref _answeredAt)).TotalSeconds,
             "s",
-            "How long ago the storage last said whether a sentinel session is there"
+            "Time since the storage last answered a read of a test session"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_session_sentinel_interval_seconds",
             () => checks.Interval.TotalSeconds,
             "s",
-            "How often a sentinel session is to be written"
+            "The setting session_loss.sentinel_interval"
         );
     }
 

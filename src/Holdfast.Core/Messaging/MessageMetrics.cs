@@ -23,7 +23,7 @@ internal sealed class MessageMetrics
         _lost = meter.CreateCounter<long>(
             "holdfast_redis_lost_messages_total",
             null,
-            "Messages and key events that the storage has not confirmed."
+            "Published messages and key events that may be lost, because the storage did not confirm them."
         );
         _drops = meter.CreateCounter<long>(
             "holdfast_redis_dropped_subscribers_total",

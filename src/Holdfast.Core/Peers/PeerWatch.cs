@@ -58,7 +58,7 @@ internal sealed class PeerWatch : IDisposable
             "holdfast_left_pool",
             () => health.LeftPool is null ? 0 : 1,
             null,
-            "1 while the instance has taken itself out of the pool, because it cannot read the storage."
+            "1 while the instance sends its clients to other instances, because it cannot read the storage."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_peers_unreachable",

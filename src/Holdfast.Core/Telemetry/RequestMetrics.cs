@@ -51,7 +51,7 @@ internal sealed class RequestMetrics
             "holdfast_slo_requests_total",
             () => Judge().Select(verdict => new Measurement<long>(verdict.Count, new KeyValuePair<string, object?>("result", verdict.Result))),
             null,
-            "Requests on sessions as the objective judges them: error is 5xx, slow took over 250 ms, good is all else, 404 too.");
+            "Requests for sessions, by result: error (5xx), slow (over 250 ms), or good (all others, including 404).");
     }
 
     /// <summary>The method, if it is one of the few that have a name here.</summary>

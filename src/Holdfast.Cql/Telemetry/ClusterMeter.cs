@@ -22,25 +22,25 @@ internal static class ClusterMeter
 
     private static void Coordinators(Meter meter, ClusterCore core)
     {
-        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for the state a coordinator is in");
+        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for this coordinator's present state");
         Each(meter, core, "holdfast_coordinator_weight", "1", "Share of traffic that a coordinator should get", c => c.Weight);
-        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "The latency that load balancing compares", c => c.PeakEwma.TotalSeconds);
+        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "Recent latency, by which Holdfast chooses a coordinator", c => c.PeakEwma.TotalSeconds);
         Each(meter, core, "holdfast_coordinator_in_flight", "{request}", "Requests that a coordinator has not answered", c => c.Connection?.InFlight ?? 0);
-        Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Abandoned requests that a coordinator has not answered yet", c => c.Connection?.Orphans ?? 0);
+        Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Unanswered requests for which Holdfast has stopped waiting", c => c.Connection?.Orphans ?? 0);
         Each(meter, core, "holdfast_coordinator_connections", "{connection}", "Connections ready for requests", c => c.HasRoom ? 1 : 0);
-        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Attempts by outcome");
+        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Attempts sent to this coordinator, by outcome");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_last_resort_attempts", () => Read(core, () => core.DataCenters.Coordinators.SelectMany(EachLastResort)),
-            "{attempt}", "Attempts sent to a coordinator out of service, because no coordinator in service had served the request");
+            "{attempt}", "Attempts sent to this coordinator while it was out of service, because all those in service had failed the request");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_transitions", () => Read(core, () => core.Telemetry.Transitions.Select(pair => new Measurement<long>(
                 pair.Value, Tag("coordinator", pair.Key.Host), Tag("from", pair.Key.From), Tag("to", pair.Key.To),
                 Tag("reason", pair.Key.Reason), Tag("withheld", pair.Key.Withheld ? "yes" : "no")))),
-            "{transition}", "Changes of a coordinator's state, and those that the guard withheld");
+            "{transition}", "Changes of a coordinator's state. With withheld=yes, it stayed in service because too few others were left");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}", "Attempts that a coordinator failed and another one then served");
+            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}", "Attempts that failed on this coordinator, and then succeeded on another");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_probes", () => EachProbe(core), "{round}", "Rounds of quorum probes");
+            "holdfast_coordinator_probes", () => EachProbe(core), "{round}", "Rounds of probes, which test whether this coordinator reaches a quorum");
         _ = meter.CreateObservableGauge(
             "holdfast_coordinator_clock_offset_seconds", () => Read(core, () =>
                 from coordinator in core.DataCenters.Coordinators
@@ -66,21 +66,21 @@ internal static class ClusterMeter
             "holdfast_cql_disk_warnings", () => Read(core, () => core.Telemetry.DiskWarnings), "{warning}",
             "Warnings by Cassandra that the disk of a replica is nearly full");
         _ = meter.CreateObservableCounter("holdfast_cql_retries", () => Read(core, () => core.Telemetry.Retries), "{attempt}", "Attempts after the first");
-        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Second attempts beside a slow first one");
+        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Second attempts during a slow first one");
         _ = meter.CreateObservableCounter(
-            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that had to wait for the retry budget");
+            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that had to wait, because the limit on retries was reached");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "Retries that the budget allows now");
+            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "How many retries the limit on retries allows now");
         _ = meter.CreateObservableGauge("holdfast_cql_requests", () => Read(core, () => core.Executor.Requests), "{request}", "Requests under way");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no coordinator serves their range");
+            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no coordinator can serve their token range");
         _ = meter.CreateObservableCounter(
             "holdfast_cql_write_times_ignored", () => core.Timestamps.Ignored, "{session}",
-            "Sessions that were read and whose write time is more than 10 s ahead of this process's clock");
+            "Sessions that were read with a write timestamp more than 10 s ahead of this instance's clock");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.UnservedRanges), "{range}", "Ranges that no coordinator serves");
+            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.UnservedRanges), "{range}", "Token ranges that no coordinator can serve");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_replica_sets", () => Read(core, () => core.DataCenters.InUse.Ring.ReplicaSets), "{range}", "Replica sets of the data centre in use");
+            "holdfast_cql_replica_sets", () => Read(core, () => core.DataCenters.InUse.Ring.ReplicaSets), "{range}", "Distinct sets of replicas in the token ring of the data centre in use");
         _ = meter.CreateObservableGauge(
             "holdfast_cql_data_center_in_use", () => Read(core, () => core.DataCenters.All.Where(pool => pool.Name is not null).Select(pool => new Measurement<int>(
                 pool == core.DataCenters.InUse ? 1 : 0, Tag("data_center", pool.Name!), Tag("local", pool == core.Pool ? "yes" : "no")))),

@@ -109,7 +109,7 @@ internal sealed class ProbeLatency(Meter meter)
 
     private readonly HashSet<string> _named = new(StringComparer.Ordinal);
     private readonly Histogram<double> _duration = meter.CreateHistogram(
-        "holdfast_coordinator_probe_duration", "s", "Duration of a round of quorum probes", null,
+        "holdfast_coordinator_probe_duration", "s", "Duration of a round of probes, which test if this coordinator reaches a quorum", null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1] });
 
     /// <summary>Under the core's lock.</summary>

@@ -25,7 +25,7 @@ internal sealed class CommandMetrics
                 "holdfast_redis_commands_total",
                 Observe,
                 null,
-                "Redis commands by name and result: ok, refused for what the client sent, or failed in Holdfast or its storage."
+                "Redis commands by name and result: ok, refused (the client's fault), or failed (in Holdfast or its storage)."
             );
 
     /// <summary>The keys that reading commands have found.</summary>

@@ -18,7 +18,7 @@ internal static class SessionMetrics
         Gauge(
             "holdfast_sessions_estimated",
             count => count.IsEstimate is true ? 1 : 0,
-            "1 if their number and size are estimates"
+            "1 if the number and size of the sessions are estimates"
         );
 
         void Gauge(string name, Func<SessionCount, long?> read, string help) =>

@@ -15,7 +15,7 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
 {
     private static readonly Option<Uri?> s_admin = new("--admin")
     {
-        Description = "The server's admin port; without it, the server of the configuration.",
+        Description = "The URL of the server's admin port. By default, it comes from the configuration.",
         HelpName = "URL",
         CustomParser = result =>
         {

@@ -17,7 +17,7 @@ internal static class BackupCommands
 
     public static Command Backup(Terminal terminal)
     {
-        Argument<string> folder = new("DIR") { Description = "Where the backup shall lie, on the server's machine: an absent or empty folder." };
+        Argument<string> folder = new("DIR") { Description = "The folder for the backup, on the server's machine. It must be new or empty." };
         Command backup = new("backup", "Copies the store of the running server, while it goes on serving.") { folder };
         return AdminListener.Attach(terminal, backup, changes: true, async (listener, parsed, cancellation) =>
         {

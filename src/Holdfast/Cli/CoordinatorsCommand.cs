@@ -17,15 +17,15 @@ internal static class CoordinatorsCommand
     public static Command Create(Terminal terminal)
     {
         Command coordinators = Asking(
-            terminal, new("coordinators", "Shows the coordinators as the running server sees them: state, since when, why, on what evidence."),
+            terminal, new("coordinators", "Shows the state of each Cassandra node that coordinates requests, and the reason for it."),
             _ => (HttpMethod.Get, CoordinatorEndpoints.Path, null),
             isRead: true);
         coordinators.Add(Moving(
-            terminal, "drain", "Takes a coordinator out of service, for maintenance; what is in flight finishes.", CoordinatorEndpoints.DrainPath));
+            terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running ones finish.", CoordinatorEndpoints.DrainPath));
         coordinators.Add(Moving(
-            terminal, "undrain", "Gives a drained coordinator back; it takes traffic once it has proved itself.", CoordinatorEndpoints.UndrainPath));
-        Argument<HealthMode> mode = new("MODE") { Description = "act: ejects sick coordinators. observe: decides and reports, and does nothing." };
-        Command switching = new("mode", "Switches whether ejections are acted on, until the next restart.") { mode };
+            terminal, "undrain", "Uses a drained Cassandra node again, as soon as it passes Holdfast's probes.", CoordinatorEndpoints.UndrainPath));
+        Argument<HealthMode> mode = new("MODE") { Description = "act: sends no requests to a failing Cassandra node. observe: only reports it." };
+        Command switching = new("mode", "Sets whether failing nodes are avoided, until the next restart.") { mode };
         coordinators.Add(Asking(terminal, switching, parsed => (
             HttpMethod.Post, CoordinatorEndpoints.ModePath,
             JsonContent.Create(new HealthModeRequest(parsed.GetRequiredValue(mode)), AdminJson.Default.HealthModeRequest))));
@@ -43,7 +43,7 @@ internal static class CoordinatorsCommand
     private static Command Asking(
         Terminal terminal, Command command, Func<ParseResult, (HttpMethod Method, string Path, HttpContent? Content)> question, bool isRead = false)
     {
-        Option<bool> wide = new("--wide", "-w") { Description = "Shows all columns, with the evidence. Needs about 200 columns." };
+        Option<bool> wide = new("--wide", "-w") { Description = "Also shows the measurements behind each state. Needs about 200 columns." };
         Option<bool> json = new("--json") { Description = "Prints the answer of the server as JSON." };
         command.Add(wide);
         command.Add(json);

@@ -36,7 +36,7 @@ internal static partial class EndCommand
         Option<string?> attribute = new("--attribute")
         {
             Description =
-                "Searches for all sessions with this attribute. user=17 also finds the framework's own login. Needs listing.",
+                "Searches for all sessions with this attribute. user=17 also matches the framework's own user id. Needs listing.",
             HelpName = "NAME=VALUE",
         };
         UserOptions user = new();
@@ -44,9 +44,9 @@ internal static partial class EndCommand
         Option<bool> yes = new("--yes")
         {
             Description =
-                "Ends the sessions. Without this option, the command only counts. A terminal still asks before many end.",
+                "Ends the sessions, instead of only counting them. In a terminal, you must still confirm a large number.",
         };
-        Command end = new(Name, "Logs out one session, one user, or all with a prefix or a text.")
+        Command end = new(Name, "Ends one session, a user's sessions, or all that match a search.")
         {
             key,
             keyPrefix,

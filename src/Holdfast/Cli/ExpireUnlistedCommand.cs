@@ -13,9 +13,9 @@ internal static class ExpireUnlistedCommand
     public static Command Create(Terminal terminal)
     {
         Argument<int> ttl = new("TTL") { Description = "A time with its unit, such as 30d.", CustomParser = ParseSeconds };
-        Option<bool> yes = new("--yes") { Description = "Does not ask. Needed without a terminal." };
+        Option<bool> yes = new("--yes") { Description = "Does not ask for confirmation. Scripts need this." };
         var database = SessionsCommand.DatabaseOption();
-        Command command = new("expire-unlisted", "Gives a TTL to each key that has none, and that SCAN and KEYS leave out.")
+        Command command = new("expire-unlisted", "Gives a TTL to the keys that never expire and that SCAN and KEYS cannot list.")
         {
             ttl,
             yes,

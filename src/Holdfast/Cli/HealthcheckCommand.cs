@@ -16,7 +16,7 @@ internal static class HealthcheckCommand
             terminal,
             new(
                 "healthcheck",
-                "Ends with 0 if the server is alive, also while its storage is away. For the health check of a container."
+                "Exits with 0 if the server is alive, even while its storage is away. For the health check of a container."
             ),
             changes: false,
             async (listener, _, cancellation) =>

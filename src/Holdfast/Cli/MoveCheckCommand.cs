@@ -21,7 +21,7 @@ internal static class MoveCheckCommand
             Description = $"The old store, such as {RedisUrl.Example}. Without it, move.from of the configuration.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Command check = new("check", "Says what of an old store would not work with this configuration. Changes nothing.")
+        Command check = new("check", "Inspects your old store, and lists what would not work in Holdfast. Changes nothing.")
         {
             url,
         };

@@ -57,7 +57,7 @@ internal static class MoveCommand
         };
         Option<bool> replace = new("--replace")
         {
-            Description = "After 'move finish', forwards to this Redis even if Holdfast does not find its copy there.",
+            Description = "After 'move finish', forwards commands to this Redis even if it lacks the copied sessions.",
         };
         Command moveOut = new("out", "Copies the sessions to Redis, and keeps the copy current until 'move finish'.")
         {
@@ -95,7 +95,7 @@ internal static class MoveCommand
     private static Command Status(Terminal terminal)
     {
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
-        Command status = new("status", "Shows where the sessions are, and the next step.") { json };
+        Command status = new("status", "Shows which store has the sessions, and your next step.") { json };
         return AdminListener.Attach(terminal, status, changes: false, async (listener, parsed, cancellation) =>
         {
             var move = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation);
@@ -115,11 +115,12 @@ internal static class MoveCommand
     private static Command Finish(Terminal terminal)
     {
         var wait = WaitOption.Create(
-            "Waits up to this time, also through restarts. Without it, waits while the copy gets on. The exit code is 75 if the move is not done."
+            "Waits up to this time, also through restarts. Without it, waits as long as the copy makes progress. "
+                + "Exits with 75 if the move is not done."
         );
         Command finish = new(
             "finish",
-            "Makes the new store keep the sessions, and copies the rest. Afterwards there is no way back."
+            "Switches to the new store, and copies the remaining sessions. Afterwards there is no way back."
         )
         {
             wait,
@@ -209,8 +210,8 @@ internal static class MoveCommand
 
     private static Command Abandon(Terminal terminal)
     {
-        Option<bool> yes = new("--yes") { Description = "Does not ask. Needed without a terminal." };
-        Command abandon = new("abandon", "Gives the move up. After 'finish', that costs the sessions that are not copied yet.")
+        Option<bool> yes = new("--yes") { Description = "Does not ask for confirmation. Scripts need this." };
+        Command abandon = new("abandon", "Cancels the move. After 'move finish', the sessions that are not copied yet are lost.")
         {
             yes,
         };

@@ -13,7 +13,7 @@ internal static class ProxyCommand
     {
         Command proxy = new(
             "proxy",
-            "Keeps the connections of Redis clients through restarts, crashes and failures of the instances behind it."
+            "Runs a proxy that keeps the connections of Redis clients open while an instance restarts or fails."
         );
         proxy.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
         return ConfigCommand.AddOptions(proxy, [SettingOption.Redis, SettingOption.To]);

@@ -17,7 +17,7 @@ internal static class RedisServerOption
     public static Option<string[]> Option { get; } =
         new("--redis-server")
         {
-            Description = "Takes the rest of the line as redis-server does: a redis.conf, and flags. Serves only Redis clients.",
+            Description = "Reads the further arguments as redis-server does: a redis.conf, and flags. Serves only Redis clients.",
             HelpName = "ARGUMENTS",
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,

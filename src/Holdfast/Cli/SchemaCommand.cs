@@ -18,7 +18,7 @@ internal static class SchemaCommand
     {
         var schema = Create(
             terminal, "schema", "Prints the statements that create the tables: SQL with grants for PostgreSQL, or else CQL.",
-            "How often the keyspace is replicated in a data centre; three times in cassandra.local_dc when not given.", isRequired: false,
+            "The number of replicas in a data centre of Cassandra. By default, three in cassandra.local_dc.", isRequired: false,
             (tables, given, _) =>
             {
                 foreach (string statement in tables.Statements(given))
@@ -30,7 +30,7 @@ internal static class SchemaCommand
             });
         schema.Add(Create(
             terminal, "apply", "Creates the tables, and Cassandra's keyspace, where they are missing; changes nothing that is there.",
-            "How often the keyspace is replicated in a data centre; once for each. Cassandra needs it.", isRequired: true,
+            "The number of replicas in a data centre. On Cassandra, give it once for each data centre.", isRequired: true,
             async (tables, dataCenters, cancellation) => Report(terminal, await tables.ApplyAsync(dataCenters, cancellation))));
         schema.Add(CreateDowngrade(terminal));
         return schema;
@@ -40,7 +40,7 @@ internal static class SchemaCommand
     {
         Option<bool> deletesLive = new("--delete-sorted-sets") { Description = "Also deletes the sorted sets that have not expired." };
         var command = ConfigCommand.AddOptions(
-            new("downgrade", "Prepares Cassandra's tables for version 0.3: removes expired sorted sets, and counts the others.") { deletesLive });
+            new("downgrade", "Prepares Cassandra for going back to 0.3: removes expired sorted sets, and counts the others.") { deletesLive });
         command.SetAction(async (parsed, cancellation) =>
         {
             if (ConfigCommand.Load(terminal, parsed) is not { Options: var options })

@@ -65,7 +65,7 @@ internal static class SessionsCommand
 
     private static Command EndAll(Terminal terminal)
     {
-        Option<bool> yes = new("--yes") { Description = "Does not ask. Needed without a terminal." };
+        Option<bool> yes = new("--yes") { Description = "Does not ask for confirmation. Scripts need this." };
         var database = DatabaseOption();
         Command endAll = new("end-all", "Logs everybody out: removes all sessions from the storage, for all instances.")
         {

@@ -56,7 +56,7 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
         );
 
     public static SettingOption Http { get; } =
-        new("http.enabled", new("--http") { Description = "off serves only Redis clients.", HelpName = "on|off" });
+        new("http.enabled", new("--http") { Description = "With off, Holdfast serves only Redis clients.", HelpName = "on|off" });
 
     public static SettingOption Framework { get; } =
         new(
@@ -65,7 +65,7 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             {
                 Description =
                     "Names your framework, such as django, so that its logouts are final. Repeat it for several. "
-                    + "For keys of your own, write express,prefix=shop:,database=1.",
+                    + "With your own key prefix or database, write express,prefix=shop:,database=1.",
                 HelpName = "NAME",
                 Arity = ArgumentArity.OneOrMore,
                 CustomParser = given => string.Join(',', given.Tokens.Select(token => token.Value)),
@@ -77,7 +77,7 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             "proxy.to",
             new("--to")
             {
-                Description = "The Redis ports of the instances. A name stands for all its addresses.",
+                Description = "The instances, with their Redis ports. The proxy uses all addresses of a name.",
                 HelpName = "HOST:PORT,…",
             }
         );

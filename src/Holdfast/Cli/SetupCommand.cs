@@ -32,7 +32,7 @@ internal static class SetupCommand
         };
         Command command = new(
             "setup",
-            "Writes the files for three machines that survive the loss of any one, and for the web servers."
+            "Writes the configuration files for the set-up with three machines, and for your web servers."
         )
         {
             stores,

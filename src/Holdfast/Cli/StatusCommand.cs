@@ -33,7 +33,7 @@ internal static class StatusCommand
             Description =
                 "Exits with 75 unless the state is healthy and another instance serves. Ask this before you stop an instance.",
         };
-        Command command = new("status", "Shows whether sessions are served, and whether a host of the storage may go down.")
+        Command command = new("status", "Shows whether sessions are served, and whether the storage can spare a host.")
         {
             wait,
             json,

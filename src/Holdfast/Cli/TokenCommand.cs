@@ -11,16 +11,16 @@ internal static class TokenCommand
 {
     public static Command Create(Terminal terminal)
     {
-        Argument<string> name = new("NAME") { Description = "The name of the caller, such as the application's." };
+        Argument<string> name = new("NAME") { Description = "A name for the client, such as the application's." };
         Option<string> rights = new("--rights")
         {
-            Description = "read, write, delete, list and flush, with commas between.",
+            Description = "Any of read, write, delete, list and flush, with commas between.",
             HelpName = "RIGHTS",
             Required = true,
         };
         Option<string[]> prefixes = new("--prefix")
         {
-            Description = "The start of the keys that the caller may use; all keys without it. Can be given several times.",
+            Description = "Limits the client to the keys with this prefix. Can be given several times.",
             HelpName = "PREFIX",
         };
         prefixes.Validators.Add(result =>
@@ -37,9 +37,9 @@ internal static class TokenCommand
         };
         Option<bool> asksPassword = new("--ask-password")
         {
-            Description = "Reads the password that the client has already from standard input, and makes no token.",
+            Description = "Reads the client's existing password from standard input, instead of making a token.",
         };
-        Command command = new("token", "Prints a new token for a client, and its line for access.file.")
+        Command command = new("token", "Prints a new token for a client, and the line to add to access.file.")
         {
             name,
             rights,

@@ -23,7 +23,7 @@ internal static class TopCommand
         Option<bool> json = new("--json")
         {
             Description =
-                "Prints the counters since the start of the server and the prefixes and writers of the last minute as JSON, and exits.",
+                "Prints JSON and exits: the counters since the server's start, and the top prefixes and writers of the last minute.",
         };
         Command top = new("top", "Shows Redis commands and HTTP requests by result and key prefix, and who writes most.")
         {

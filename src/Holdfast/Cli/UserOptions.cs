@@ -8,14 +8,14 @@ internal sealed class UserOptions
     public Option<string?> User { get; } =
         new("--user")
         {
-            Description = "All logins of the user with this id, in a site with Holdfast.AspNetCore.",
+            Description = "All sessions of the user with this id, in a site with Holdfast.AspNetCore.",
             HelpName = "ID",
         };
 
     public Option<string?> Site { get; } =
         new("--site")
         {
-            Description = "That site, if there are several: its application name, alone or as NAME:SCHEME.",
+            Description = "The site for --user, if there are several: its application name, or NAME:SCHEME.",
             HelpName = "NAME",
         };
 }

@@ -14,7 +14,7 @@ internal static class WhyCommand
         "sessions why takes one key or cookie, in quotes or on standard input, and a number after --database. "
         + "See 'holdfast sessions why --help'.";
 
-    public const string KeyPrefixDescription = "The application's key prefix for that cookie, if it is not the default.";
+    public const string KeyPrefixDescription = "If KEY is a cookie: your application's key prefix, unless it uses the default.";
 
     public static async Task<string> ReadKeyAsync(Terminal terminal, CancellationToken cancellation) =>
         (await terminal.ReadSecretAsync("Key or cookie (not shown): ", WhyRequest.MaxLength + 1, cancellation)).TrimStart(

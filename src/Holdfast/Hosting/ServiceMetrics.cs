@@ -27,13 +27,13 @@ internal static class ServiceMetrics
             "holdfast_depooled",
             () => new Measurement<int>(health.DepoolReason is null ? 0 : 1, [new("reason", health.DepoolReason ?? "")]),
             null,
-            "1 while an operator keeps the instance out of use."
+            "1 while 'holdfast depool' keeps the instance out of use."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_storage_ready",
             () => health.IsStorageReady ? 1 : 0,
             null,
-            "1 when the storage answered when last asked."
+            "1 if the storage answered the last check."
         );
 
         RegisterProcess(meters, log, () => (engineExpiries?.Invoke() ?? []).Concat(certificate?.Expiries ?? []));

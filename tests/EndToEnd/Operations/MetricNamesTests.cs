@@ -95,12 +95,17 @@ internal static class MetricsPage
 
         <!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test EndToEnd`. It fails when this page and the program differ. -->
 
-        The admin listener answers `/metrics` in the text format of Prometheus. The main listener does too, unless `admin.only` is set. All
-        counters exist from the start, with the value 0. No metric contains a key or a value of a session. The metrics `kestrel_*` and
-        `dotnet_*` of .NET are there too. The series of a [prefix](../operate/monitoring.md#which-keys) exist only while it is among the heaviest.
+        Prometheus can scrape `/metrics` on the admin port, 8089 by default. The HTTP port serves it too, unless `admin.only` is set.
+        Besides the metrics below, Holdfast exports .NET's own `kestrel_*` and `dotnet_*`. No metric contains the key or the value of a session.
 
-        A [proxy](../operate/proxy.md) has the metrics of [its own table](#the-proxy). It also has those of the build, the log, certificates, limits,
-        refusals and background loops.
+        All counters exist from the start, with the value 0. The exception is the label `prefix`: only the
+        [busiest key prefixes](../operate/monitoring.md#which-keys) have a series.
+
+        A *coordinator* is a Cassandra node to which Holdfast sends requests. A *test session* is one that Holdfast writes itself, to check
+        the storage. The names of the metrics call it a canary or a sentinel.
+
+        A [proxy](../operate/proxy.md) exports the metrics under [The proxy](#the-proxy). Like an instance, it also reports its version, its log
+        messages, the expiry of its certificates, refused requests and failed background tasks.
 
         """;
 

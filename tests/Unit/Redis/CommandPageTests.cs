@@ -67,7 +67,7 @@ public sealed class CommandPageTests
         text.Append(
             "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n\n"
         );
-        text.Append("| family | rights | commands |\n|---|---|---|\n");
+        text.Append("| family | rights needed | commands |\n|---|---|---|\n");
         foreach (var (family, rows) in CommandTable.Families)
         {
             foreach (var (index, group) in rows.GroupBy(RightsOf).Index())
@@ -77,8 +77,8 @@ public sealed class CommandPageTests
         }
 
         var varying = CommandTable.All.Where(command => command.OperationOf is not null).Select(command => $"`{command.Name}`");
-        text.Append("\nThe arguments can change the rights of ").AppendJoin(", ", varying).Append(".\n");
-        text.Append("For example, `SET` with `GET` also reads, and `EXPIRE` with a time of 0 deletes.\n\n");
+        text.Append("\nFor some commands, the rights depend on the arguments: ").AppendJoin(", ", varying).Append(".\n");
+        text.Append("For example, `SET` with the option `GET` also needs `read`, and `EXPIRE` with a time of 0 needs `delete`.\n\n");
         text.Append("| not offered | commands |\n|---|---|\n");
         foreach (var (family, names) in UnknownCommands.NotOffered)
         {

@@ -30,7 +30,7 @@ internal static class PrefixMetrics
             Saves,
             () => counts.ReadTotals().SelectMany(row => Measure(row.Name, row.Tally.Kinds)),
             null,
-            "An estimate of the saves by kind: first if this instance knew no value of the key, or else changed or unchanged."
+            "Estimated saves, by kind: changed or unchanged value, or first if this instance knew no earlier value."
         );
         return counts;
     }

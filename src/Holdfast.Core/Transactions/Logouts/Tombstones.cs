@@ -30,7 +30,7 @@ internal sealed class Tombstones
         _afterFinal = meter.CreateCounter<long>(
             "holdfast_logout_dropped_writes_total",
             null,
-            "Writes that were acknowledged and dropped, because their key was deleted within sessions.final_logout."
+            "Writes that were acknowledged but dropped, because they came shortly after a final logout."
         );
         _overtaken = meter.CreateCounter<long>(
             "holdfast_logout_overtaken_writes_total",
@@ -40,7 +40,7 @@ internal sealed class Tombstones
         _refused = meter.CreateCounter<long>(
             "holdfast_logout_refused_writes_total",
             null,
-            "Writes that got an error, because they were held up and would have undone a later logout."
+            "Delayed writes that got an error, because they would have undone a later logout."
         );
 
         // Alerts need series that exist.

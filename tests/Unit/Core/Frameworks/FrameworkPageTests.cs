@@ -79,37 +79,37 @@ public sealed class FrameworkPageTests
     private static string Tables() =>
         Table(
             "Keys and cookies",
-            ("name", row => $"`{row.Name}`"),
-            ("default keys, before the id", row =>
+            ("name for `--framework`", row => $"`{row.Name}`"),
+            ("default key prefixes", row =>
                 Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))
             ),
             ("length of the id", row =>
                 row.Id.MinLength == row.Id.MaxLength ? $"{row.Id.MinLength}" : $"{row.Id.MinLength} to {row.Id.MaxLength}"
             ),
-            ("with `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
-            ("cookie", row => $"`{row.CookieName}`: {row.Cookie.Description}")
+            ("key prefix with `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
+            ("cookie, and what it contains", row => $"`{row.CookieName}`: {row.Cookie.Description}")
         )
         + Table(
             "Logouts",
             ("the logout that deletes the session", row =>
                 row.DeletedBy is { } call ? AsCode(call) : "none: it saves an empty session"
             ),
-            ("uses the id again", row => row.Reuse switch
+            ("reuses the id after a logout", row => row.Reuse switch
                 {
                     IdReuse.Never => "no",
-                    IdReuse.ForGuests => "only for a guest",
+                    IdReuse.ForGuests => "only until the next login",
                     IdReuse.UnlessChecked => "by default",
                     _ => "yes",
                 }),
-            ("it is final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")
+            ("the logout is final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")
         )
-        + Table("Stored sessions", ("a page renews it with", row => row.Renewal switch
+        + Table("Stored sessions", ("each page extends the TTL with", row => row.Renewal switch
                 {
                     Renewal.None => "nothing",
                     Renewal.Expire => "`EXPIRE`",
                     Renewal.Save => "a save",
                     _ => "a save and `PEXPIREAT`",
-                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("`user` also means", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
+                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("field with the user's id", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
 
     private static string AsCode(string words) => Regex.Replace(words, @"\w+[._(][^ ,]*( = 1)?", "`$0`");
 

@@ -37,19 +37,24 @@ public sealed class CommandLinePageTests
             {CommandTree.ExitCodes}
             ```
 
-            Without `--wait` or `--redundant`, `status` exits with 0 in each state, and so does `sessions why`. `backup`, `restore` and `repair` exit with 78
-            on another engine than the embedded store.
+            `holdfast status` exits with 0 even if the server is unhealthy, unless you add `--wait` or `--redundant`.
+            `backup`, `restore` and `repair` work only with the embedded store, and exit with 78 on PostgreSQL or Cassandra.
 
-            `sessions why` searches all databases, renews nothing, and never prints or logs a key or a value. It rounds a TTL above 34 minutes by up to 2 %.
-            Its JSON has those fields that have a value: `state`, `summary`, `notes`, `database`, `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by`
-            and `failedAt`.
+            `holdfast sessions why` exits with 0 whether the session is live or not. It searches all databases, extends no TTL, and never prints
+            or logs a key or a value. A TTL above 34 minutes is rounded by up to 2 % in its answer.
+            With `--json`, the answer can have these fields, and leaves out the empty ones: `state`, `summary`, `notes`, `database`,
+            `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by` and `failedAt`.
 
-            `holdfast --config FILE`, without a command, is Kask's command line. It serves as `serve` does, [in a way that fits Kask's pods](../operate/replace-kask.md).
+            `holdfast --config FILE`, without a command, also starts a server. Kask is started in this way, so Holdfast can
+            [replace it in its pods](../operate/replace-kask.md).
 
             ## Options of several commands
 
-            Give a command the same `--port`, `--data` or `--config` as `serve`. It then finds `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
-            `~/.local/share/holdfast`. Commands that change nothing fall back to the admin port.
+            Commands such as `status` and `backup` talk to a running server. To let them find it, pass the same `--port`, `--data` or `--config`
+            that you gave to `serve`. They connect to the server's `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
+            `~/.local/share/holdfast`. If that fails, commands that change nothing use the admin port.
+
+            The following options are explained only here. The section of each command ends with the ones that it accepts.
 
             {string.Concat(shared)}{string.Concat(commands.Select(one => SectionOf(one.Name, one.Command, shared)))}
             """;
