@@ -36,7 +36,7 @@ internal sealed class Request
 
     public bool Flushes => Array.Exists(Commands, command => command[0] == "FLUSHDB");
 
-    /// <summary>Whether docs/operate/proxy.md allows the proxy to apply it twice.</summary>
+    /// <summary>Whether docs/internals/design/receipts.md allows the proxy to apply it twice.</summary>
     public bool IsRepeatable => Form == Form.Command && Commands[0] is ["SET" or "MSET" or "HSET", .., not "NX"];
 
     /// <summary>The commands that a client sends. The reply to the last one is the request's.</summary>

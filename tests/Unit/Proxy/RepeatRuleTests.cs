@@ -40,7 +40,7 @@ public sealed class RepeatRuleTests
     [Fact]
     public void The_manual_names_every_write_that_is_repeated()
     {
-        var row = File.ReadLines(RepositoryRoot.Combine("docs/operate/proxy.md"))
+        var row = File.ReadLines(RepositoryRoot.Combine("docs/internals/design/receipts.md"))
             .Single(line => line.Contains("cancels the first attempt and retries", StringComparison.Ordinal));
 
         Assert.All(CommandTable.All.Where(command => command.Has(Traits.Idempotent)), command =>

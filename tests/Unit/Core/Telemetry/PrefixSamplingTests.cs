@@ -63,7 +63,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
         Assert.InRange(row.UnchangedShare!.Value, 0.45, 0.55);
     }
 
-    /// <summary>Each page reads its session and saves it, and every second save changes it. docs/operate/monitoring.md has the results.</summary>
+    /// <summary>Each page reads its session and saves it, and every second save changes it. docs/internals/design/traffic.md has the results.</summary>
     [Theory]
     [InlineData(1, 10, 0.86, 0.94)]
     [InlineData(8, 2, 0.08, 0.16)]
