@@ -63,7 +63,8 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
         Assert.InRange(row.UnchangedShare!.Value, 0.45, 0.55);
     }
 
-    /// <summary>Each page reads its session and saves it, and every second save changes it. docs/internals/design/traffic.md has the results.</summary>
+    /// <summary>Each page reads its session and saves it, and every second save changes it.</summary>
+    /// <remarks>docs/internals/design/traffic.md has the results.</remarks>
     [Theory]
     [InlineData(1, 10, 0.86, 0.94)]
     [InlineData(8, 2, 0.08, 0.16)]
