@@ -6,6 +6,8 @@ namespace Holdfast.Acceptance.GameDay.Machines;
 /// <summary>The commands of the manual's pages. The game day runs them as they stand there, so the two cannot drift apart.</summary>
 internal static partial class Manual
 {
+    public static string[] OneMachine(string heading) => Read("operate/one-machine.md", heading);
+
     public static string[] FirstDay(string heading) => Read("operate/production.md", heading);
 
     public static string[] Years(string heading) => Read("operate/three-machines.md", heading);

@@ -55,6 +55,10 @@ internal sealed class Rack : IAsyncDisposable
         }
     }
 
+    /// <summary>Copies a folder of the repository into the folder in which all commands run.</summary>
+    public Task ShareFolderAsync(string folder) =>
+        ForeignProgram.RequireAsync("cp", "-r", RepositoryRoot.Combine(folder), _folder.Combine("homes/first"));
+
     /// <summary>Boots three more machines.</summary>
     public async Task AddNewStoresAsync(int debian, string[] packages)
     {

@@ -16,6 +16,10 @@ internal sealed class ShippedSite : IRackStore
     /// <summary>The packages of the three machines.</summary>
     public static string[] Packages => [.. Manual.PackagesOf(s_install[0]), "libfaketime"];
 
+    /// <summary>The packages of the web server, which also runs Prometheus.</summary>
+    public static string[] WebPackages =>
+        [.. Manual.PackagesOf(Manual.FirstDay("Start the alerts")[0]), "curl", "redis-server", "needrestart"];
+
     /// <summary>The three machines that have the sessions now.</summary>
     public string[] Stores { get; set; } = Rack.Stores;
 
@@ -39,11 +43,7 @@ internal sealed class ShippedSite : IRackStore
     public async Task StartAsync()
     {
         var package = await (IsReleased ? DebianPackage.ReleasedAsync() : DebianPackage.CurrentAsync());
-        await Rack.StartAsync(
-            Debian,
-            ofStores: Packages,
-            ofWeb: [.. Manual.PackagesOf(Manual.FirstDay("Start the alerts")[0]), "curl", "redis-server", "needrestart"]
-        );
+        await Rack.StartAsync(Debian, ofStores: Packages, ofWeb: WebPackages);
         Rack.Share(package);
         await Rack.RunAsync(Rack.Web, "systemctl disable --now redis-server");
         await Task.WhenAll(Stores.Select(InstallProgramsAsync));
