@@ -75,7 +75,7 @@ public sealed partial class FirstStepsTests : IDisposable
         string[][] commands = [.. RedisCli().Matches(firstScreen).Select(match => match.Groups[1].Value.Split(' '))];
         string page = await File.ReadAllTextAsync(RepositoryRoot.Combine("docs/connect/http.md"));
         string[] curls = [.. Curl().Matches(page).Select(match => match.Value)];
-        Assert.Contains("\ndotnet run --project src/Holdfast -c Release -- serve --redis 6379\n", firstScreen, StringComparison.Ordinal);
+        Assert.Contains("\ndotnet run --project src/Holdfast -c Release -- serve --redis 6400\n", firstScreen, StringComparison.Ordinal);
         Assert.Equal(2, commands.Length);
         Assert.Equal(2, curls.Length);
 
@@ -160,7 +160,7 @@ public sealed partial class FirstStepsTests : IDisposable
     [GeneratedRegex("^curl .*$", RegexOptions.Multiline)]
     private static partial Regex Curl();
 
-    [GeneratedRegex("^redis-cli -p 6379 (.*)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\$ redis-cli -p 6400 ([GS]ET .*)$", RegexOptions.Multiline)]
     private static partial Regex RedisCli();
 
     [GeneratedRegex("curl -i -X POST --data-binary 'hello' (http://\\S+)")]
