@@ -37,7 +37,7 @@ storage:
   embedded:
     path: /var/lib/holdfast/data
 
-    # With less room than this on the disk, writes are answered 507; reads and deletes go on.
+    # With less room than this on the disk, new sessions are refused. Existing ones go on.
     min_free_bytes: 1GiB
 
     # Memory for values that are read often.

@@ -92,7 +92,7 @@ internal sealed class CommandCheck(Intake intake, bool hasKeysWithConditions, bo
         if (name == "WAIT")
         {
             return new(
-                "after the move, this counts the replicas of Holdfast's storage, which may be 0. See docs/connect/redis.md.",
+                "after the move, this counts the replicas of Holdfast's storage, which may be 0. See docs/reference/redis-differences.md.",
                 IsNote: true
             );
         }

@@ -14,7 +14,7 @@ internal static class FrameworkFindings
             yield return new(
                 Impact.Warning,
                 $"The sessions in use have the keys {commonest.Pattern} in database {commonest.Database}, which sessions.frameworks does not name. "
-                    + "So their logouts are not final, and their loss pages nobody. Correct the framework, its prefix or its database."
+                    + "So their logouts are not final, and their loss raises no alert. Correct the framework, its prefix or its database."
             );
         }
 

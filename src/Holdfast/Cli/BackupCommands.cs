@@ -12,8 +12,8 @@ namespace Holdfast.Cli;
 internal static class BackupCommands
 {
     private const string LogoutsUndone =
-        "sessions that were logged out since this backup are valid again. To log everybody out, start the server where no client "
-        + "reaches it, and run 'holdfast sessions end-all' with the same --port, --data or --config.";
+        "sessions that were logged out since this backup are valid again. If that is unacceptable, start the server where no client "
+        + "reaches it, and run 'holdfast sessions end-all' with the same --port, --data or --config. That logs everybody out.";
 
     public static Command Backup(Terminal terminal)
     {
