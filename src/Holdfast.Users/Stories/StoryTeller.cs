@@ -181,7 +181,7 @@ internal sealed class StoryTeller(long nowMs, long retentionMs, bool keepsExpire
         {
             yield return end is null
                 ? "It may have ended earlier, or a restore may have lost it. If the application has its own key prefix, name it in sessions.frameworks, or add --key-prefix."
-                : "A flush keeps no list of its keys, so a key that never existed gets this answer too. So does a cookie that needs --key-prefix.";
+                : "A flush keeps no list of its keys, so a mistyped key or a missing --key-prefix gets this answer too.";
         }
 
         if (key.LiveUntilMs is null && end is null or { Kind: RecordKind.Flushed } && !keepsExpired)
