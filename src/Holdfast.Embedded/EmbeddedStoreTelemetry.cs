@@ -23,17 +23,17 @@ internal sealed class StoreMetrics : IDisposable
             HistogramBucketBoundaries = [.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1],
         };
         _commit = meter.CreateHistogram(
-            "holdfast_embedded_commit_duration_seconds", "s", "Time to write a batch to the journal, including the sync unless durability is relaxed", advice: disk);
+            "holdfast_embedded_commit_duration_seconds", "s", "Time for one append to the write-ahead log, including the sync unless durability is relaxed", advice: disk);
         _sync = meter.CreateHistogram(
-            "holdfast_embedded_sync_duration_seconds", "s", "Duration of a background sync of the journal, with durability relaxed", advice: disk);
+            "holdfast_embedded_sync_duration_seconds", "s", "Duration of a background sync to disk, if durability is relaxed", advice: disk);
         _batch = meter.CreateHistogram(
-            "holdfast_embedded_batch_size", "{write}", "How many writes went to the disk in one batch",
+            "holdfast_embedded_batch_size", "{write}", "How many clients' writes shared one disk write",
             advice: new InstrumentAdvice<int> { HistogramBucketBoundaries = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024] });
         _failed = meter.CreateCounter<long>(
-            "holdfast_embedded_log_failures", "{time}", "Failures to write or to sync the journal, by operation: write or sync");
-        _ = meter.CreateObservableGauge("holdfast_embedded_disk_free_bytes", freeBytes, "By", "Free disk space, or the room left below max_bytes if that is less");
+            "holdfast_embedded_log_failures", "{time}", "Failed operations on the write-ahead log: write or sync");
+        _ = meter.CreateObservableGauge("holdfast_embedded_disk_free_bytes", freeBytes, "By", "Free disk space, or the room left below storage.embedded.max_bytes if that is less");
         _ = meter.CreateObservableGauge(
-            "holdfast_embedded_disk_size_bytes", sizeBytes, "By", "Size of the disk without root's reserve, or max_bytes if the store would reach that first");
+            "holdfast_embedded_disk_size_bytes", sizeBytes, "By", "Usable size of the disk, or storage.embedded.max_bytes if the store would reach that first");
         _ = meter.CreateObservableGauge(
             "holdfast_embedded_compaction_pending_bytes", () => property("rocksdb.estimate-pending-compaction-bytes"), "By",
             "Bytes that RocksDB's compaction has yet to rewrite");

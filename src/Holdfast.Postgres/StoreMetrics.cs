@@ -21,13 +21,13 @@ internal sealed class StoreMetrics : IDisposable
     public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
     {
         Meter meter = meters?.Create(MeterName) ?? (_ownMeter = new Meter(MeterName));
-        _statements = Counter("statements", "SQL statements for reads or writes. Each one carries all waiting requests");
+        _statements = Counter("statements", "SQL statements for reads or writes. One statement can serve many requests");
         _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
-        _retries = Counter("retries", "Attempts that failed, and were repeated if time was left");
-        _removed = Counter("removed_entries", "Expired entries that this instance has removed");
+        _retries = Counter("retries", "Failed attempts to use PostgreSQL. Each is repeated if time is left");
+        _removed = Counter("removed_entries", "Expired rows that this instance has deleted");
         _standbyReads = Counter(
             "standby_reads",
-            "Reads that were answered through postgres.standby_reads, because the primary did not answer"
+            "Reads that fell back on postgres.standby_reads, because the primary did not answer"
         );
         meter.CreateObservableGauge(
             "holdfast_postgres_standby_reads_unready",
@@ -42,12 +42,12 @@ internal sealed class StoreMetrics : IDisposable
         meter.CreateObservableGauge(
             "holdfast_postgres_host_state",
             () => ReadStates(hosts),
-            description: "1 for the state that a host is in, and 0 for the others"
+            description: "1 for a PostgreSQL host's state, such as primary or down"
         );
         meter.CreateObservableGauge(
             "holdfast_postgres_clock_ahead_seconds",
             () => hosts.Clock.Deviations.Select(clock => new Measurement<double>(clock.AheadMs / 1000.0, ClockLabel(clock.Name))),
-            description: "How far this clock is ahead of the time that Holdfast uses for expiry; 0 if within a second"
+            description: "How far a host's or this instance's clock is ahead of the time used for expiry; 0 if within a second"
         );
         Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Guaranteed);
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);

@@ -23,7 +23,7 @@ internal sealed class ProxyMetrics
             "holdfast_proxy_unresolved_names",
             () => proxy.Pool.Names.Problems.Count(),
             null,
-            "Names in proxy.to whose last lookup has failed."
+            "Host names in proxy.to whose last DNS lookup failed."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_proxy_clients",
@@ -53,19 +53,19 @@ internal sealed class ProxyMetrics
             "holdfast_proxy_failures_total",
             () => Observe("reason", ("unavailable", Counted.Unavailable), ("in_doubt", Counted.InDoubt)),
             null,
-            "Commands that have got an error from the proxy, by reason: unavailable or in_doubt."
+            "Commands that have got an error from the proxy, by reason: unavailable, or in_doubt (a write may have taken effect)."
         );
         _ = meter.CreateObservableCounter(
             "holdfast_proxy_lost_transactions_total",
             () => Read(Counted.LostTransactions),
             null,
-            "Transactions that the proxy has aborted, for example because a WATCH was lost."
+            "Transactions that the proxy has aborted, as when an instance failed after a WATCH."
         );
         _ = meter.CreateObservableCounter(
             "holdfast_proxy_resubscriptions_total",
             () => Read(Counted.Resubscriptions),
             null,
-            "Subscribers that the proxy has moved to a new connection. They miss the messages in between."
+            "Pub/sub clients that the proxy has reconnected. They miss the messages sent in between."
         );
         _ = meter.CreateObservableCounter(
             "holdfast_proxy_ejections_total",

@@ -20,13 +20,13 @@ internal static class UserMetrics
             "holdfast_logins_total",
             () => users.Read().Logins,
             null,
-            "Logins, counted as new sessions that were read again."
+            "Logins. Holdfast counts one when a client reads a newly created session."
         );
         meter.CreateObservableCounter(
             "holdfast_logouts_total",
             () => users.Read().Logouts,
             null,
-            "Logouts, counted as deletes of sessions that were in use."
+            "Logouts. Holdfast counts one when a client deletes a session in use."
         );
         meter.CreateObservableCounter(
             "holdfast_flushes_total",
@@ -44,7 +44,7 @@ internal static class UserMetrics
             "holdfast_users_lost",
             () => Measure(users.Read().Loss),
             null,
-            "1 while the alarm reports that users were logged out. The label gives the likely cause."
+            "1 while Holdfast detects that many users were logged out. The label gives the likely cause."
         );
     }
 

@@ -35,7 +35,7 @@ internal sealed class Canary
             "holdfast_canary_runs",
             ReadRuns,
             "{run}",
-            "Checks with a test session, by coordinator, by result, and by the step that failed"
+            "Checks that write, read and delete a test session, by Cassandra node, result and failed step"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_canary_age_seconds",

@@ -18,17 +18,17 @@ internal sealed class MessageMetrics
         _sent = meter.CreateCounter<long>(
             "holdfast_redis_messages_total",
             null,
-            "Messages and key events that this instance has accepted for delivery."
+            "Pub/sub messages and key events that this instance has accepted for delivery."
         );
         _lost = meter.CreateCounter<long>(
             "holdfast_redis_lost_messages_total",
             null,
-            "Published messages and key events that may be lost, because the storage did not confirm them."
+            "Pub/sub messages and key events that may be lost, because the storage did not confirm them."
         );
         _drops = meter.CreateCounter<long>(
             "holdfast_redis_dropped_subscribers_total",
             null,
-            "Subscribers that Holdfast has disconnected."
+            "Pub/sub clients that Holdfast has disconnected."
         );
 
         // Alerts need series that exist.

@@ -42,7 +42,7 @@ internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners,
                 "holdfast_paged_collections",
                 () => Collections ?? double.NaN,
                 null,
-                "Large collections that are stored in chunks. NaN until they are counted."
+                "Large collections, such as hashes, that are stored in pieces. NaN until counted."
             );
         return [("pages", RunAsync)];
     }

@@ -22,32 +22,32 @@ internal static class ClusterMeter
 
     private static void Coordinators(Meter meter, ClusterCore core)
     {
-        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for this coordinator's present state");
-        Each(meter, core, "holdfast_coordinator_weight", "1", "Share of traffic that a coordinator should get", c => c.Weight);
-        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "Recent latency, by which Holdfast chooses a coordinator", c => c.PeakEwma.TotalSeconds);
-        Each(meter, core, "holdfast_coordinator_in_flight", "{request}", "Requests that a coordinator has not answered", c => c.Connection?.InFlight ?? 0);
+        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for the health state of this node");
+        Each(meter, core, "holdfast_coordinator_weight", "1", "Share of requests that this node should get", c => c.Weight);
+        Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "Recent latency of this node. Faster nodes are preferred", c => c.PeakEwma.TotalSeconds);
+        Each(meter, core, "holdfast_coordinator_in_flight", "{request}", "Requests that this node has not answered yet", c => c.Connection?.InFlight ?? 0);
         Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Unanswered requests for which Holdfast has stopped waiting", c => c.Connection?.Orphans ?? 0);
-        Each(meter, core, "holdfast_coordinator_connections", "{connection}", "Connections ready for requests", c => c.HasRoom ? 1 : 0);
-        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Attempts sent to this coordinator, by outcome");
+        Each(meter, core, "holdfast_coordinator_connections", "{connection}", "Usable connections to this node", c => c.HasRoom ? 1 : 0);
+        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Queries sent to this Cassandra node, by outcome");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_last_resort_attempts", () => Read(core, () => core.DataCenters.Coordinators.SelectMany(EachLastResort)),
-            "{attempt}", "Attempts sent to this coordinator while it was out of service, because all those in service had failed the request");
+            "{attempt}", "Queries sent to this node although Holdfast avoids it, because they had failed on all the nodes in use");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_transitions", () => Read(core, () => core.Telemetry.Transitions.Select(pair => new Measurement<long>(
                 pair.Value, Tag("coordinator", pair.Key.Host), Tag("from", pair.Key.From), Tag("to", pair.Key.To),
                 Tag("reason", pair.Key.Reason), Tag("withheld", pair.Key.Withheld ? "yes" : "no")))),
-            "{transition}", "Changes of a coordinator's state. With withheld=yes, it stayed in service because too few others were left");
+            "{transition}", "Changes of a node's health state. withheld=yes: Holdfast kept using a bad node, as too few others were left");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}", "Attempts that failed on this coordinator, and then succeeded on another");
+            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}", "Queries that failed on this node, and then succeeded on another");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_probes", () => EachProbe(core), "{round}", "Rounds of probes, which test whether this coordinator reaches a quorum");
+            "holdfast_coordinator_probes", () => EachProbe(core), "{round}", "Checks whether this node reaches a quorum of replicas");
         _ = meter.CreateObservableGauge(
             "holdfast_coordinator_clock_offset_seconds", () => Read(core, () =>
                 from coordinator in core.DataCenters.Coordinators
                 let offset = coordinator.ClockOffset
                 where offset is not null
                 select new Measurement<double>(offset.Value.TotalSeconds, Tag("coordinator", ClientMetrics.Name(coordinator)))),
-            "s", "How far a coordinator's clock is ahead of this process's");
+            "s", "How far this node's clock is ahead of the instance's");
         _ = meter.CreateObservableGauge(
             "holdfast_coordinator_clock_uncertainty_seconds", () => Read(core, () =>
                 from coordinator in core.DataCenters.Coordinators
@@ -65,20 +65,20 @@ internal static class ClusterMeter
         _ = meter.CreateObservableCounter(
             "holdfast_cql_disk_warnings", () => Read(core, () => core.Telemetry.DiskWarnings), "{warning}",
             "Warnings by Cassandra that the disk of a replica is nearly full");
-        _ = meter.CreateObservableCounter("holdfast_cql_retries", () => Read(core, () => core.Telemetry.Retries), "{attempt}", "Attempts after the first");
-        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Second attempts during a slow first one");
+        _ = meter.CreateObservableCounter("holdfast_cql_retries", () => Read(core, () => core.Telemetry.Retries), "{attempt}", "Retries of requests");
+        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Requests sent twice, as a node was slow");
         _ = meter.CreateObservableCounter(
-            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that had to wait, because the limit on retries was reached");
+            "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that Holdfast delayed, so as not to overload Cassandra");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "How many retries the limit on retries allows now");
+            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "Retries still allowed by the cap against overload");
         _ = meter.CreateObservableGauge("holdfast_cql_requests", () => Read(core, () => core.Executor.Requests), "{request}", "Requests under way");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no coordinator can serve their token range");
+            "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no node can reach their replicas");
         _ = meter.CreateObservableCounter(
             "holdfast_cql_write_times_ignored", () => core.Timestamps.Ignored, "{session}",
-            "Sessions that were read with a write timestamp more than 10 s ahead of this instance's clock");
+            "Sessions read with a write time over 10 s in the future, which means that a clock is wrong");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.UnservedRanges), "{range}", "Token ranges that no coordinator can serve");
+            "holdfast_cql_unavailable_ranges", () => Read(core, () => core.Executor.Waiting.UnservedRanges), "{range}", "Token ranges that no node can serve");
         _ = meter.CreateObservableGauge(
             "holdfast_cql_replica_sets", () => Read(core, () => core.DataCenters.InUse.Ring.ReplicaSets), "{range}", "Distinct sets of replicas in the token ring of the data centre in use");
         _ = meter.CreateObservableGauge(

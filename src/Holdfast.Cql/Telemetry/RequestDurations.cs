@@ -22,7 +22,7 @@ internal sealed class RequestDurations(ClusterLock core, IReadOnlyList<CqlStatem
 
     /// <summary>Creates the instrument; before that, nothing is kept.</summary>
     public void Register(Meter meter) => _histogram = meter.CreateHistogram(
-        "db.client.operation.duration", "s", "Duration of a request, all attempts together", null,
+        "db.client.operation.duration", "s", "Duration of a request, including its retries", null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = s_bounds });
 
     /// <summary>A request has ended. Under the lock.</summary>
@@ -109,7 +109,7 @@ internal sealed class ProbeLatency(Meter meter)
 
     private readonly HashSet<string> _named = new(StringComparer.Ordinal);
     private readonly Histogram<double> _duration = meter.CreateHistogram(
-        "holdfast_coordinator_probe_duration", "s", "Duration of a round of probes, which test if this coordinator reaches a quorum", null,
+        "holdfast_coordinator_probe_duration", "s", "Duration of a check whether this node reaches a quorum of replicas", null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1] });
 
     /// <summary>Under the core's lock.</summary>

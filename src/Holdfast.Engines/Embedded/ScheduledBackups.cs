@@ -52,7 +52,7 @@ internal sealed class ScheduledBackups(
             "holdfast_embedded_backup_age_seconds",
             () => AgeSeconds,
             null,
-            "Age of the newest scheduled backup, or the time since the start if there is none. Only with backup.path."
+            "Age of the newest scheduled backup, or the server's uptime if there is none. Only with backup.path."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_embedded_backup_interval_seconds",

@@ -18,7 +18,7 @@ internal static class BackupCommands
     public static Command Backup(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "The folder for the backup, on the server's machine. It must be new or empty." };
-        Command backup = new("backup", "Copies the store of the running server, while it goes on serving.") { folder };
+        Command backup = new("backup", "Backs up the embedded store, while the server keeps running.") { folder };
         return AdminListener.Attach(terminal, backup, changes: true, async (listener, parsed, cancellation) =>
         {
             var directory = Path.GetFullPath(parsed.GetRequiredValue(folder));
@@ -47,7 +47,7 @@ internal static class BackupCommands
         Argument<string> folder = new("DIR") { Description = "The backup." };
         Command restore = new(
             "restore",
-            "Makes a store from a backup, in an absent or empty data folder. Sessions that were logged out since the backup come back.")
+            "Restores a backup into an absent or empty data folder. Sessions that were logged out since the backup come back.")
         {
             folder,
         };

@@ -21,11 +21,11 @@ internal static class CoordinatorsCommand
             _ => (HttpMethod.Get, CoordinatorEndpoints.Path, null),
             isRead: true);
         coordinators.Add(Moving(
-            terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running ones finish.", CoordinatorEndpoints.DrainPath));
+            terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running requests finish.", CoordinatorEndpoints.DrainPath));
         coordinators.Add(Moving(
-            terminal, "undrain", "Uses a drained Cassandra node again, as soon as it passes Holdfast's probes.", CoordinatorEndpoints.UndrainPath));
+            terminal, "undrain", "Uses a drained Cassandra node again, as soon as it answers test queries.", CoordinatorEndpoints.UndrainPath));
         Argument<HealthMode> mode = new("MODE") { Description = "act: sends no requests to a failing Cassandra node. observe: only reports it." };
-        Command switching = new("mode", "Sets whether failing nodes are avoided, until the next restart.") { mode };
+        Command switching = new("mode", "Sets whether the instance avoids failing Cassandra nodes, until it restarts.") { mode };
         coordinators.Add(Asking(terminal, switching, parsed => (
             HttpMethod.Post, CoordinatorEndpoints.ModePath,
             JsonContent.Create(new HealthModeRequest(parsed.GetRequiredValue(mode)), AdminJson.Default.HealthModeRequest))));
@@ -34,7 +34,7 @@ internal static class CoordinatorsCommand
 
     private static Command Moving(Terminal terminal, string name, string description, string path)
     {
-        Argument<string> address = new("ADDRESS") { Description = "The coordinator's address, with or without its port." };
+        Argument<string> address = new("ADDRESS") { Description = "The Cassandra node's address, with or without its port." };
         return Asking(terminal, new(name, description) { address }, parsed => (
             HttpMethod.Post, path,
             JsonContent.Create(new CoordinatorRequest(parsed.GetRequiredValue(address)), AdminJson.Default.CoordinatorRequest)));
@@ -43,7 +43,7 @@ internal static class CoordinatorsCommand
     private static Command Asking(
         Terminal terminal, Command command, Func<ParseResult, (HttpMethod Method, string Path, HttpContent? Content)> question, bool isRead = false)
     {
-        Option<bool> wide = new("--wide", "-w") { Description = "Also shows the measurements behind each state. Needs about 200 columns." };
+        Option<bool> wide = new("--wide", "-w") { Description = "Also shows the measurements of each Cassandra node. Needs about 200 columns." };
         Option<bool> json = new("--json") { Description = "Prints the answer of the server as JSON." };
         command.Add(wide);
         command.Add(json);

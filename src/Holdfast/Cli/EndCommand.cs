@@ -31,12 +31,12 @@ internal static partial class EndCommand
         );
         var containing = TextOption(
             "--containing",
-            @"Searches for all strings and hashes that contain this. \xHH is a byte. Needs listing."
+            @"Searches for all strings and hashes that contain this. Write a byte as \xHH. Needs listing."
         );
         Option<string?> attribute = new("--attribute")
         {
             Description =
-                "Searches for all sessions with this attribute. user=17 also matches the framework's own user id. Needs listing.",
+                "Searches for sessions with this value in the field NAME. user=17 finds the user with the id 17. Needs listing.",
             HelpName = "NAME=VALUE",
         };
         UserOptions user = new();
@@ -44,7 +44,7 @@ internal static partial class EndCommand
         Option<bool> yes = new("--yes")
         {
             Description =
-                "Ends the sessions, instead of only counting them. In a terminal, you must still confirm a large number.",
+                "Ends the sessions, instead of only counting them. If they are many, a terminal still asks you to confirm.",
         };
         Command end = new(Name, "Ends one session, a user's sessions, or all that match a search.")
         {

@@ -15,7 +15,7 @@ internal static class ExpireUnlistedCommand
         Argument<int> ttl = new("TTL") { Description = "A time with its unit, such as 30d.", CustomParser = ParseSeconds };
         Option<bool> yes = new("--yes") { Description = "Does not ask for confirmation. Scripts need this." };
         var database = SessionsCommand.DatabaseOption();
-        Command command = new("expire-unlisted", "Gives a TTL to the keys that never expire and that SCAN and KEYS cannot list.")
+        Command command = new("expire-unlisted", "Sets a TTL on permanent keys that SCAN misses because they predate listing.")
         {
             ttl,
             yes,

@@ -15,7 +15,7 @@ internal static class ListingOption
     public static Option<string?> Option { get; } =
         new("--listing")
         {
-            Description = "Allows SCAN and KEYS. Creates their secret if it is missing: in FILE, or on Linux in ~/.config/holdfast.",
+            Description = "Allows SCAN and KEYS. Creates a secret for key names if absent: in FILE, or on Linux in ~/.config/holdfast.",
             HelpName = "FILE",
             Arity = ArgumentArity.ZeroOrOne,
         };

@@ -18,10 +18,10 @@ internal static class MoveCheckCommand
     {
         Argument<string?> url = new("URL")
         {
-            Description = $"The old store, such as {RedisUrl.Example}. Without it, move.from of the configuration.",
+            Description = $"The old store, such as {RedisUrl.Example}. By default, the setting move.from.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Command check = new("check", "Inspects your old store, and lists what would not work in Holdfast. Changes nothing.")
+        Command check = new("check", "Inspects your old Redis, and lists what would not work in Holdfast. Changes nothing.")
         {
             url,
         };

@@ -57,7 +57,7 @@ internal static class MoveCommand
         };
         Option<bool> replace = new("--replace")
         {
-            Description = "After 'move finish', forwards commands to this Redis even if it lacks the copied sessions.",
+            Description = "If you replace the target Redis after 'move finish': accepts the new one even if it lacks sessions.",
         };
         Command moveOut = new("out", "Copies the sessions to Redis, and keeps the copy current until 'move finish'.")
         {
@@ -95,7 +95,7 @@ internal static class MoveCommand
     private static Command Status(Terminal terminal)
     {
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
-        Command status = new("status", "Shows which store has the sessions, and your next step.") { json };
+        Command status = new("status", "Shows how far a move has come, and what you should do next.") { json };
         return AdminListener.Attach(terminal, status, changes: false, async (listener, parsed, cancellation) =>
         {
             var move = await AskAsync(listener, HttpMethod.Get, MoveEndpoints.Path, cancellation);
@@ -115,7 +115,7 @@ internal static class MoveCommand
     private static Command Finish(Terminal terminal)
     {
         var wait = WaitOption.Create(
-            "Waits up to this time, also through restarts. Without it, waits as long as the copy makes progress. "
+            "Waits up to this time, even if the server restarts. Without it, waits as long as the copy makes progress. "
                 + "Exits with 75 if the move is not done."
         );
         Command finish = new(
@@ -211,7 +211,7 @@ internal static class MoveCommand
     private static Command Abandon(Terminal terminal)
     {
         Option<bool> yes = new("--yes") { Description = "Does not ask for confirmation. Scripts need this." };
-        Command abandon = new("abandon", "Cancels the move. After 'move finish', the sessions that are not copied yet are lost.")
+        Command abandon = new("abandon", "Cancels the move. If you have run 'move finish', all uncopied sessions are lost.")
         {
             yes,
         };

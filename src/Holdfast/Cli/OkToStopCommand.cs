@@ -18,7 +18,7 @@ internal static class OkToStopCommand
         };
         Command command = new(
             "ok-to-stop",
-            "Says whether a host of Cassandra or PostgreSQL can stop safely. After a yes, the next host must wait until this host is back."
+            "Says whether a host of Cassandra or PostgreSQL can stop safely. After a yes, other hosts get a no until this host is back."
         )
         {
             host,

@@ -11,13 +11,13 @@ internal static class PoolCommands
     {
         Option<string> reason = new("--reason")
         {
-            Description = "The reason, for other operators.",
+            Description = "A note that tells other operators why.",
             HelpName = "TEXT",
             Required = true,
         };
         Command command = new(
             "depool",
-            "Takes the running server out of use: /readyz returns 503, and requests are still served."
+            "Makes /readyz return 503, so that load balancers avoid this instance. It still serves requests."
         )
         {
             reason,
@@ -36,7 +36,7 @@ internal static class PoolCommands
     public static Command Pool(Terminal terminal) =>
         AdminListener.Attach(
             terminal,
-            new("pool", "Takes the running server back into use."),
+            new("pool", "Undoes 'depool', so that clients return."),
             changes: true,
             (listener, _, cancellation) => SetAsync(terminal, listener, null, "in use.", cancellation)
         );

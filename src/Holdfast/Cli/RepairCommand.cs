@@ -17,9 +17,9 @@ internal static class RepairCommand
     {
         Option<bool> yes = new("--yes")
         {
-            Description = "Saves all that can be read, and keeps the damaged files. Without it, nothing is changed.",
+            Description = "Rescues all readable sessions, and keeps the damaged files. Without it, nothing is changed.",
         };
-        Command command = new("repair", "Shows what is damaged in the data folder of a stopped server, and from what time.")
+        Command command = new("repair", "Shows which data of a stopped server is damaged, and when it was written.")
         {
             yes,
         };

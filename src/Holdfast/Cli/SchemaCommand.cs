@@ -17,7 +17,7 @@ internal static class SchemaCommand
     public static Command Create(Terminal terminal)
     {
         var schema = Create(
-            terminal, "schema", "Prints the statements that create the tables: SQL with grants for PostgreSQL, or else CQL.",
+            terminal, "schema", "Prints the statements that create the tables: SQL and grants for PostgreSQL, CQL for Cassandra.",
             "The number of replicas in a data centre of Cassandra. By default, three in cassandra.local_dc.", isRequired: false,
             (tables, given, _) =>
             {
@@ -40,7 +40,7 @@ internal static class SchemaCommand
     {
         Option<bool> deletesLive = new("--delete-sorted-sets") { Description = "Also deletes the sorted sets that have not expired." };
         var command = ConfigCommand.AddOptions(
-            new("downgrade", "Prepares Cassandra for going back to 0.3: removes expired sorted sets, and counts the others.") { deletesLive });
+            new("downgrade", "Prepares Cassandra for a return to Holdfast 0.3: removes expired sorted sets, and counts the rest.") { deletesLive });
         command.SetAction(async (parsed, cancellation) =>
         {
             if (ConfigCommand.Load(terminal, parsed) is not { Options: var options })

@@ -135,7 +135,7 @@ internal static class SessionsCommand
     public static Option<int?> DatabaseOption() =>
         new("--database")
         {
-            Description = "Only this Redis database. HTTP clients use database 0.",
+            Description = "Acts only on this Redis database. HTTP clients use database 0.",
             HelpName = "N",
             Arity = ArgumentArity.ExactlyOne,
             CustomParser = result =>

@@ -77,7 +77,7 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             "proxy.to",
             new("--to")
             {
-                Description = "The instances, with their Redis ports. The proxy uses all addresses of a name.",
+                Description = "The instances, with their Redis ports. If a host name has several addresses, all are used.",
                 HelpName = "HOST:PORT,…",
             }
         );

@@ -15,13 +15,13 @@ internal static class SetupCommand
         Argument<string[]> stores = new("HOST") { Description = "The names of the three machines for Holdfast and PostgreSQL." };
         Option<string?> web = new("--web")
         {
-            Description = "Adds web servers to the targets of Prometheus.",
+            Description = "Your web servers, so that Prometheus monitors them too.",
             HelpName = "HOST,HOST",
         };
         Option<int?> debian = new("--debian")
         {
             Description =
-                "The release of Debian on the three machines of a new site: 12 or 13. By default 13, unless this machine has 12.",
+                "The Debian release of the three machines, on the first run: 12 or 13. By default 13, or 12 on Debian 12.",
             HelpName = "RELEASE",
         };
         Option<string> folder = new("--folder")

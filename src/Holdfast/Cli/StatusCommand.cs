@@ -20,7 +20,7 @@ internal static class StatusCommand
     public static Command Create(Terminal terminal)
     {
         var wait = WaitOption.Create(
-            "Waits up to this time until the state is healthy and the instance takes requests. The exit code is 75 if it is not."
+            "Waits up to this time until the instance is healthy and takes requests. Otherwise exits with 75."
         );
         Option<bool> json = new("--json") { Description = "Prints the state as JSON." };
         Option<bool> ofProxy = new("--proxy")
@@ -31,9 +31,9 @@ internal static class StatusCommand
         Option<bool> redundant = new("--redundant")
         {
             Description =
-                "Exits with 75 unless the state is healthy and another instance serves. Ask this before you stop an instance.",
+                "Exits with 75 unless this instance is healthy and another one is serving. Ask this before you stop an instance.",
         };
-        Command command = new("status", "Shows whether sessions are served, and whether the storage can spare a host.")
+        Command command = new("status", "Shows whether sessions are served, and whether the storage would survive losing a host.")
         {
             wait,
             json,

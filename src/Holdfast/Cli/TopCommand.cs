@@ -18,7 +18,7 @@ internal static class TopCommand
     {
         Option<bool> once = new("--once")
         {
-            Description = "Prints once, after two seconds, and exits. This is the default where standard output is no terminal.",
+            Description = "Prints once, after two seconds, and exits. This is the default if the output is redirected.",
         };
         Option<bool> json = new("--json")
         {

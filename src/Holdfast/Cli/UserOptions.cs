@@ -15,7 +15,7 @@ internal sealed class UserOptions
     public Option<string?> Site { get; } =
         new("--site")
         {
-            Description = "The site for --user, if there are several: its application name, or NAME:SCHEME.",
+            Description = "For --user, if several ASP.NET Core sites share the storage: the application name, or NAME:SCHEME.",
             HelpName = "NAME",
         };
 }

@@ -54,7 +54,7 @@ internal static class ServiceMetrics
             new("build_host", BuildInfo.Host),
             new("go_version", BuildInfo.Runtime),
         ];
-        _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Build information");
+        _ = meter.CreateObservableGauge("kask_build_info", () => new Measurement<int>(1, build), null, "Holdfast's version");
         LogLevel[] levels = [LogLevel.Debug, LogLevel.Information, LogLevel.Warning, LogLevel.Error, LogLevel.Critical];
         _ = meter.CreateObservableCounter(
             "holdfast_log_messages_total",

@@ -101,8 +101,8 @@ internal static class MetricsPage
         All counters exist from the start, with the value 0. The exception is the label `prefix`: only the
         [busiest key prefixes](../operate/monitoring.md#which-keys) have a series.
 
-        A *coordinator* is a Cassandra node to which Holdfast sends requests. A *test session* is one that Holdfast writes itself, to check
-        the storage. The names of the metrics call it a canary or a sentinel.
+        A *coordinator* is a Cassandra node to which Holdfast sends requests. Holdfast writes *test sessions* of its own, to check
+        the storage. The names of the metrics call them canaries or sentinels.
 
         A [proxy](../operate/proxy.md) exports the metrics under [The proxy](#the-proxy). Like an instance, it also reports its version, its log
         messages, the expiry of its certificates, refused requests and failed background tasks.

@@ -18,7 +18,7 @@ internal static class PrefixMetrics
             "holdfast_prefix_requests_total",
             () => counts.ReadTotals().Select(row => new Measurement<long>(row.Tally.Requests, Prefix(row.Name))),
             null,
-            "Served requests by the prefix of their key. A request with several keys counts for each."
+            "Served requests by the prefix of their key. A request counts once for each of its keys."
         );
         meter.CreateObservableCounter(
             "holdfast_prefix_written_bytes_total",
@@ -30,7 +30,7 @@ internal static class PrefixMetrics
             Saves,
             () => counts.ReadTotals().SelectMany(row => Measure(row.Name, row.Tally.Kinds)),
             null,
-            "Estimated saves, by kind: changed or unchanged value, or first if this instance knew no earlier value."
+            "Estimated saves, by what happened to the value: changed, unchanged, or first (no earlier value was known)."
         );
         return counts;
     }

@@ -80,36 +80,36 @@ public sealed class FrameworkPageTests
         Table(
             "Keys and cookies",
             ("name for `--framework`", row => $"`{row.Name}`"),
-            ("default key prefixes", row =>
+            ("key prefix by default", row =>
                 Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))
             ),
-            ("length of the id", row =>
+            ("characters in the id", row =>
                 row.Id.MinLength == row.Id.MaxLength ? $"{row.Id.MinLength}" : $"{row.Id.MinLength} to {row.Id.MaxLength}"
             ),
-            ("key prefix with `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
+            ("key prefix if you pass `prefix=shop`", row => $"`{row.PrefixesFor("shop").Last()}`"),
             ("cookie, and what it contains", row => $"`{row.CookieName}`: {row.Cookie.Description}")
         )
         + Table(
             "Logouts",
-            ("the logout that deletes the session", row =>
+            ("call this to delete the session", row =>
                 row.DeletedBy is { } call ? AsCode(call) : "none: it saves an empty session"
             ),
-            ("reuses the id after a logout", row => row.Reuse switch
+            ("reuses the session id after a logout", row => row.Reuse switch
                 {
                     IdReuse.Never => "no",
                     IdReuse.ForGuests => "only until the next login",
                     IdReuse.UnlessChecked => "by default",
                     _ => "yes",
                 }),
-            ("the logout is final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")
+            ("Holdfast can make the logout final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")
         )
-        + Table("Stored sessions", ("each page extends the TTL with", row => row.Renewal switch
+        + Table("Stored sessions", ("how each page extends the TTL", row => row.Renewal switch
                 {
                     Renewal.None => "nothing",
                     Renewal.Expire => "`EXPIRE`",
                     Renewal.Save => "a save",
                     _ => "a save and `PEXPIREAT`",
-                }), ("formats that `--attribute` reads", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("field with the user's id", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
+                }), ("formats that Holdfast can search", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("field with the user's id", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
 
     private static string AsCode(string words) => Regex.Replace(words, @"\w+[._(][^ ,]*( = 1)?", "`$0`");
 

@@ -41,7 +41,7 @@ public sealed class CommandLinePageTests
             `backup`, `restore` and `repair` work only with the embedded store, and exit with 78 on PostgreSQL or Cassandra.
 
             `holdfast sessions why` exits with 0 whether the session is live or not. It searches all databases, extends no TTL, and never prints
-            or logs a key or a value. A TTL above 34 minutes is rounded by up to 2 % in its answer.
+            or logs a key or a value. It can report a TTL above 34 minutes with an error of up to 2 %.
             With `--json`, the answer can have these fields, and leaves out the empty ones: `state`, `summary`, `notes`, `database`,
             `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by` and `failedAt`.
 
@@ -54,7 +54,7 @@ public sealed class CommandLinePageTests
             that you gave to `serve`. They connect to the server's `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
             `~/.local/share/holdfast`. If that fails, commands that change nothing use the admin port.
 
-            The following options are explained only here. The section of each command ends with the ones that it accepts.
+            Each command below lists which of these *common options* it accepts.
 
             {string.Concat(shared)}{string.Concat(commands.Select(one => SectionOf(one.Name, one.Command, shared)))}
             """;
@@ -66,7 +66,7 @@ public sealed class CommandLinePageTests
         var names = string.Join(", ", isShared[true].Select(option => $"`{option.Name}`"));
         var lines =
             string.Concat(command.Arguments.Select(LineOf).Concat(isShared[false].Select(LineOf)))
-            + (names.Length > 0 ? $"- {names}\n" : "");
+            + (names.Length > 0 ? $"- Common options: {names}\n" : "");
         return $"\n## {name}\n\n{command.Description}\n\n{lines}".TrimEnd() + "\n";
     }
 
