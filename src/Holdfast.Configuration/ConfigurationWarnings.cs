@@ -11,6 +11,7 @@ internal static class ConfigurationWarnings
             .. FindUnused(options, written),
             .. FindEmpty(options, written),
             .. FindRepeated(written),
+            .. FindReplacedFiles(written),
             .. FindExposed(written),
             .. FindPathsAsSecrets(written),
             .. FindMasks(written),
@@ -258,6 +259,14 @@ internal static class ConfigurationWarnings
         where Path.IsPathRooted(one.Entry.Text) && File.Exists(one.Entry.Text)
         select $"{one.Source.Place}: {one.Entry.Path}: is the path of a file, and is taken as it stands: "
             + $"to use the file's content, set {one.Entry.Path}_file";
+
+    /// <summary>A variable overrides the setting of its own name, as everybody expects. That it also overrides a secret's file is a surprise.</summary>
+    private static IEnumerable<string> FindReplacedFiles(IReadOnlyList<WrittenSetting> written) =>
+        from variable in written
+        where variable is { Entry.Kind: EntryKind.Variable, IsBlank: false }
+        from file in written
+        where file is { Entry.Kind: not EntryKind.Variable, IsBlank: false } && file.Entry.Path == $"{variable.Entry.Path}_file"
+        select $"{file.Source.Place}: {file.Entry.Path}: has no effect, because {variable.Source.Place} is set: keep one of them";
 
     private static IEnumerable<string> FindMasks(IReadOnlyList<WrittenSetting> written) =>
         from one in written

@@ -55,6 +55,17 @@ public sealed class SecretFileTests : IDisposable
         Reading.Options($"postgres: {{url: 'postgres://db/d', password_file: {_folder.Write("password", "a")}}}", ("HOLDFAST__POSTGRES__PASSWORD", "b"))
             .ReaderOf("postgres.password"));
 
+    [Fact]
+    public void A_variable_that_overrides_a_file_gets_a_warning()
+    {
+        var configuration = Reading.Load($"redis.password_file: {_folder.Write("password", "a")}", ("HOLDFAST__REDIS__PASSWORD", "b"));
+
+        Assert.EndsWith(
+            "redis.password_file: has no effect, because HOLDFAST__REDIS__PASSWORD is set: keep one of them",
+            Assert.Single(configuration.Warnings),
+            StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("HOLDFAST__ACCESS__FILE")]
     [InlineData("HOLDFAST__TLS__CLIENT_CA")]
