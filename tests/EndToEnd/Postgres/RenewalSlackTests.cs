@@ -69,6 +69,24 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [Fact]
+    public async Task A_TTL_of_Spring_that_is_written_back_as_a_time_gets_no_second_slack()
+    {
+        const string Key = "spring:session:sessions:5d1c0e7a-92b4-4f6e-8a37-c4e9b0d2f815";
+        var endMs = TimeProvider.System.GetUtcNow().AddHours(10).ToUnixTimeMilliseconds();
+        await _client.AskAsync("HMSET", Key, "lastAccessedTime", "0");
+        await _client.AskAsync("PEXPIREAT", Key, $"{endMs}");
+
+        // The client needs a moment between its read and its write, and may round the TTL.
+        var writtenBackMs = endMs + 1_798_000;
+        foreach (var errorMs in (long[])[5, 5, -400, 20_000, 5])
+        {
+            await _client.AskAsync("PEXPIREAT", Key, $"{writtenBackMs += errorMs}");
+
+            Assert.Equal($":{writtenBackMs}\r\n", await _client.AskAsync("PEXPIRETIME", Key));
+        }
+    }
+
+    [Fact]
     public async Task Over_HTTP_a_renewal_and_a_save_of_the_same_bytes_get_the_slack()
     {
         using HttpClient http = new() { BaseAddress = _holdfast.Sessions };

@@ -100,7 +100,7 @@ internal sealed class SlackRenewals
                     or { Change: ChangeKind.Put, Order.Intent: Intent.Save, Value: null or StringValue }
                 );
 
-    /// <summary>Such a framework computes the time from its own clock, and never from a reported TTL. So its slack cannot add up.</summary>
+    /// <summary>Such a framework computes the time from its own clock, so the time gets slack although it repeats no TTL exactly.</summary>
     private static bool NamesCheckedTime(KeySlot slot) => slot.Terms is { IsCheckedByFramework: true, IsAbsolute: true };
 
     private static ReadOnlySequence<byte> BytesOf(KeySlot put) => put.Value is StringValue value ? new(value.Bytes) : put.Body;
@@ -134,7 +134,11 @@ internal sealed class SlackRenewals
             Slack = SlackRule.StateAfter(earlier, ttlMs, keepsExpiry),
             GrantedTtlSeconds = earlier.TtlSeconds,
         };
-        if (grantMs > 0 && NamesCheckedTime(slot))
+        if (
+            grantMs > 0
+            && NamesCheckedTime(slot)
+            && !SlackRule.MayWriteBack(earlier, slot.ExpiresAtMs, _transaction.NowMs, grantMs)
+        )
         {
             var seconds = SessionTtl.Until(slot.ExpiresAtMs, _transaction.NowMs).Seconds;
             slot.PlanExpiry(terms with { Slack = SlackState.Granted, GrantedTtlSeconds = seconds }, grantMs);
