@@ -27,7 +27,7 @@ internal sealed class StoreMetrics : IDisposable
         _removed = Counter("removed_entries", "Expired rows that this instance has deleted");
         _standbyReads = Counter(
             "standby_reads",
-            "Reads that fell back on postgres.standby_reads, because the primary did not answer"
+            "Reads that a standby answered, because the primary did not answer in time"
         );
         meter.CreateObservableGauge(
             "holdfast_postgres_standby_reads_unready",
@@ -42,7 +42,8 @@ internal sealed class StoreMetrics : IDisposable
         meter.CreateObservableGauge(
             "holdfast_postgres_host_state",
             () => ReadStates(hosts),
-            description: "1 for a PostgreSQL host's state, such as primary or down"
+            description: "1 for the host's current state: connecting, primary, standby, starting, silent, down, replaced, "
+                + "rival, behind or unfollowed"
         );
         meter.CreateObservableGauge(
             "holdfast_postgres_clock_ahead_seconds",

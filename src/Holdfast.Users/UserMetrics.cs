@@ -44,7 +44,8 @@ internal static class UserMetrics
             "holdfast_users_lost",
             () => Measure(users.Read().Loss),
             null,
-            "1 while Holdfast detects that many users were logged out. The label gives the likely cause."
+            "1 while many users have just been logged out, by likely cause: flush, bulk_delete, changed_prefix, "
+                + "changed_database, short_ttl, lost_writes, dropped_cookies or changed_cookies."
         );
     }
 

@@ -35,7 +35,8 @@ internal sealed class Canary
             "holdfast_canary_runs",
             ReadRuns,
             "{run}",
-            "Checks that write, read and delete a test session, by Cassandra node, result and failed step"
+            "Checks with a test session, by result (ok or failed) and by the step that "
+                + "failed: write, read, compare, delete or none"
         );
         _ = meter.CreateObservableGauge(
             "holdfast_canary_age_seconds",

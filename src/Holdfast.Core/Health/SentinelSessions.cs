@@ -47,7 +47,11 @@ internal sealed class SentinelSessions
             "{session}",
             "Test sessions that the storage had confirmed, but lost before they expired"
         );
-        _reads = meter.CreateCounter<long>("holdfast_session_sentinel_reads", "{read}", "Reads of test sessions, by result");
+        _reads = meter.CreateCounter<long>(
+            "holdfast_session_sentinel_reads",
+            "{read}",
+            "Reads of test sessions, by result: found, missing or unanswered"
+        );
 
         // Alerts need series that exist.
         _lost.Add(0);

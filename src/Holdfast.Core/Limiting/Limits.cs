@@ -18,7 +18,7 @@ internal sealed class Limits
             .CreateCounter<long>(
                 "holdfast_limit_hits_total",
                 null,
-                "Requests and connections refused because of a configured limit."
+                "Requests and connections refused because of a limit. The label is its setting, such as max_value_bytes."
             );
         AllowsEndlessLife = options.MaxTtl.IsNever;
         KeyBytes = new("max_key_bytes", options.MaxKeyBytes, hits, isOnlyWarning: true); // any visitor can send a long cookie

@@ -31,7 +31,7 @@ internal sealed class Refusals
             .CreateCounter<long>(
                 "holdfast_refusals_total",
                 null,
-                "Requests refused for an unknown command, a limit or a missing right."
+                "Refused requests, by kind: unknown_command, limit (exceeded), or right (the client lacks one)."
             );
         foreach (var kind in Enum.GetValues<RefusalKind>())
         {

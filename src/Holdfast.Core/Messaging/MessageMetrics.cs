@@ -28,7 +28,8 @@ internal sealed class MessageMetrics
         _drops = meter.CreateCounter<long>(
             "holdfast_redis_dropped_subscribers_total",
             null,
-            "Pub/sub clients that Holdfast has disconnected."
+            "Pub/sub clients that Holdfast has disconnected, by reason: too_slow, gap (messages were lost), or "
+                + "not_logged_in (token revoked)."
         );
 
         // Alerts need series that exist.

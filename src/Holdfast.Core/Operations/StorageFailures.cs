@@ -24,7 +24,8 @@ internal sealed class StorageFailures
             .CreateCounter<long>(
                 "holdfast_storage_failures_total",
                 null,
-                "Requests that the storage failed, by operation and reason."
+                "Failed storage operations (read, write or delete), by reason: unavailable, "
+                    + "out_of_space, damaged, or fault (a bug)."
             );
 
         // Alerts need series that exist.

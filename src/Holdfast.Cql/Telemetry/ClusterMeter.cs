@@ -22,25 +22,36 @@ internal static class ClusterMeter
 
     private static void Coordinators(Meter meter, ClusterCore core)
     {
-        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null, "1 for the health state of this node");
+        _ = meter.CreateObservableGauge("holdfast_coordinator_state", () => EachState(core), null,
+            "1 for this node's current state: Down, Connecting, Probation (being tested), Up, Ejected (avoided after "
+                + "failures) or Draining (avoided on an operator's order)");
         Each(meter, core, "holdfast_coordinator_weight", "1", "Share of requests that this node should get", c => c.Weight);
         Each(meter, core, "holdfast_coordinator_latency_seconds", "s", "Recent latency of this node. Faster nodes are preferred", c => c.PeakEwma.TotalSeconds);
         Each(meter, core, "holdfast_coordinator_in_flight", "{request}", "Requests that this node has not answered yet", c => c.Connection?.InFlight ?? 0);
         Each(meter, core, "holdfast_coordinator_orphans", "{request}", "Unanswered requests for which Holdfast has stopped waiting", c => c.Connection?.Orphans ?? 0);
         Each(meter, core, "holdfast_coordinator_connections", "{connection}", "Usable connections to this node", c => c.HasRoom ? 1 : 0);
-        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}", "Queries sent to this Cassandra node, by outcome");
+        _ = meter.CreateObservableCounter("holdfast_coordinator_attempts", () => EachAttempt(core), "{attempt}",
+            "Queries sent to this node, by outcome: Success, ConnectionLost, AttemptTimeout (no reply), or an error of "
+                + "Cassandra: Unavailable, IsBootstrapping, Overloaded, ServerError, ReadTimeout, WriteTimeout, ReadFailure, "
+                + "WriteFailure, Refused, Unauthorized or OutOfSpace");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_last_resort_attempts", () => Read(core, () => core.DataCenters.Coordinators.SelectMany(EachLastResort)),
-            "{attempt}", "Queries sent to this node although Holdfast avoids it, because they had failed on all the nodes in use");
+            "{attempt}",
+            "Queries that failed on all healthy nodes, and so went to this avoided node, by result: served or failed");
         _ = meter.CreateObservableCounter(
             "holdfast_coordinator_transitions", () => Read(core, () => core.Telemetry.Transitions.Select(pair => new Measurement<long>(
                 pair.Value, Tag("coordinator", pair.Key.Host), Tag("from", pair.Key.From), Tag("to", pair.Key.To),
                 Tag("reason", pair.Key.Reason), Tag("withheld", pair.Key.Withheld ? "yes" : "no")))),
-            "{transition}", "Changes of a node's health state. withheld=yes: Holdfast kept using a bad node, as too few others were left");
+            "{transition}",
+            "Changes of this node's state, as from Up to Down for the reason ConnectionsLost. withheld=yes: Holdfast "
+                + "kept using the failing node, as too few others were left");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}", "Queries that failed on this node, and then succeeded on another");
+            "holdfast_coordinator_contradictions", () => EachContradiction(core), "{attempt}",
+            "Queries that failed on this node but succeeded on another, by kind of error "
+                + "(such as Unavailable) and consistency level");
         _ = meter.CreateObservableCounter(
-            "holdfast_coordinator_probes", () => EachProbe(core), "{round}", "Checks whether this node reaches a quorum of replicas");
+            "holdfast_coordinator_probes", () => EachProbe(core), "{round}",
+            "Checks whether this node reaches a quorum of replicas, by result: passed or failed");
         _ = meter.CreateObservableGauge(
             "holdfast_coordinator_clock_offset_seconds", () => Read(core, () =>
                 from coordinator in core.DataCenters.Coordinators
@@ -66,11 +77,13 @@ internal static class ClusterMeter
             "holdfast_cql_disk_warnings", () => Read(core, () => core.Telemetry.DiskWarnings), "{warning}",
             "Warnings by Cassandra that the disk of a replica is nearly full");
         _ = meter.CreateObservableCounter("holdfast_cql_retries", () => Read(core, () => core.Telemetry.Retries), "{attempt}", "Retries of requests");
-        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}", "Requests sent twice, as a node was slow");
+        _ = meter.CreateObservableCounter("holdfast_cql_speculative_attempts", () => Read(core, () => core.Telemetry.SpeculativeAttempts), "{attempt}",
+            "Requests sent again because a node was slow to answer");
         _ = meter.CreateObservableCounter(
             "holdfast_cql_retry_budget_refusals", () => Read(core, () => core.Telemetry.BudgetRefusals), "{attempt}", "Retries that Holdfast delayed, so as not to overload Cassandra");
         _ = meter.CreateObservableGauge(
-            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}", "Retries still allowed by the cap against overload");
+            "holdfast_cql_retry_budget", () => Read(core, () => core.Executor.RetriesLeft), "{attempt}",
+            "Retries that Holdfast may still send now. It limits them so as not to overload Cassandra");
         _ = meter.CreateObservableGauge("holdfast_cql_requests", () => Read(core, () => core.Executor.Requests), "{request}", "Requests under way");
         _ = meter.CreateObservableGauge(
             "holdfast_cql_waiting", () => Read(core, () => core.Executor.Waiting.Count), "{request}", "Requests that wait because no node can reach their replicas");
@@ -84,10 +97,12 @@ internal static class ClusterMeter
         _ = meter.CreateObservableGauge(
             "holdfast_cql_data_center_in_use", () => Read(core, () => core.DataCenters.All.Where(pool => pool.Name is not null).Select(pool => new Measurement<int>(
                 pool == core.DataCenters.InUse ? 1 : 0, Tag("data_center", pool.Name!), Tag("local", pool == core.Pool ? "yes" : "no")))),
-            null, "1 for the data centre that requests go to");
+            null, "1 for the data centre that requests go to. local=yes marks the instance's own");
         _ = meter.CreateObservableCounter(
             "holdfast_cql_results", () => Results(core),
-            "{request}", "Requests by how they ended");
+            "{request}",
+            "Finished requests, by outcome: Success, Unavailable, DeadlineExceeded, "
+                + "Overloaded, Refused, Cancelled or OutOfSpace");
     }
 
     private static List<Measurement<long>> Results(ClusterCore core)

@@ -10,7 +10,7 @@ internal sealed class BackgroundLoops(IMeterFactory meters, TimeProvider time, I
     private static readonly TimeSpan s_longestDelay = TimeSpan.FromMinutes(1);
 
     private readonly Counter<long> _failures = meters.Create(RequestMetrics.MeterName).CreateCounter<long>(
-        "holdfast_background_failures_total", null, "Times a background task failed and was started again.");
+        "holdfast_background_failures_total", null, "Restarts of a failed background job. The label is its name.");
 
     /// <summary>Runs until the service stops; never throws.</summary>
     /// <param name="loop">Ends when the token is cancelled. After a failure, the loop is called again.</param>

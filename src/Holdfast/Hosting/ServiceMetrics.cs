@@ -27,7 +27,7 @@ internal static class ServiceMetrics
             "holdfast_depooled",
             () => new Measurement<int>(health.DepoolReason is null ? 0 : 1, [new("reason", health.DepoolReason ?? "")]),
             null,
-            "1 while 'holdfast depool' keeps the instance out of use."
+            "1 while 'holdfast depool' keeps the instance out of use. The label is the operator's --reason."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_storage_ready",
@@ -60,7 +60,7 @@ internal static class ServiceMetrics
             "holdfast_log_messages_total",
             () => levels.Select(level => new Measurement<long>(log.Count(level), [new("level", JsonLogFormatter.Name(level))])),
             null,
-            "Log messages by level, including those that the rate limit suppressed."
+            "Log messages, including suppressed ones, by level: DEBUG, INFO, WARNING, ERROR or FATAL."
         );
         _ = meter.CreateObservableGauge(
             "holdfast_certificate_expiry_timestamp_seconds",
@@ -71,7 +71,7 @@ internal static class ServiceMetrics
                         [new("setting", one.Setting)]
                     )),
             null,
-            "When the certificate in use expires, as a Unix time."
+            "When a certificate expires, as a Unix time. The label is its setting, such as tls.cert."
         );
     }
 }

@@ -38,7 +38,8 @@ internal sealed class FailoverWatch : IAsyncDisposable
                     watch?.Obstacle?.Cause == cause ? 1 : 0,
                     KeyValuePair.Create<string, object?>("cause", cause)
                 )),
-            description: "1 if postgres.patroni_port is set, and Patroni would not replace a lost primary now"
+            description: "1 if Patroni could not fail over now, by cause: disk, etcd, patroni, paused, leader, standby or "
+                + "settings. Needs postgres.patroni_port"
         );
 
     public async ValueTask DisposeAsync()
