@@ -25,10 +25,7 @@ internal sealed class StoreMetrics : IDisposable
         _requests = Counter("requests", "Reads or writes that were sent to PostgreSQL");
         _retries = Counter("retries", "Failed attempts to use PostgreSQL. Each is repeated if time is left");
         _removed = Counter("removed_entries", "Expired rows that this instance has deleted");
-        _standbyReads = Counter(
-            "standby_reads",
-            "Reads that a standby answered, because the primary did not answer in time"
-        );
+        _standbyReads = Counter("standby_reads", "Reads that a standby answered, because the primary did not answer in time");
         meter.CreateObservableGauge(
             "holdfast_postgres_standby_reads_unready",
             () => _areStandbyReadsReady?.Invoke() is false ? 1 : 0,

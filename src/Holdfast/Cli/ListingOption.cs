@@ -15,7 +15,8 @@ internal static class ListingOption
     public static Option<string?> Option { get; } =
         new("--listing")
         {
-            Description = "Allows SCAN and KEYS. Creates a secret for key names if absent: in FILE, or on Linux in ~/.config/holdfast.",
+            Description =
+                "Allows SCAN and KEYS. Creates a secret for key names if absent: in FILE, or on Linux in ~/.config/holdfast.",
             HelpName = "FILE",
             Arity = ArgumentArity.ZeroOrOne,
         };

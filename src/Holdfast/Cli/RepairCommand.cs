@@ -19,10 +19,7 @@ internal static class RepairCommand
         {
             Description = "Rescues all readable sessions, and keeps the damaged files. Without it, nothing is changed.",
         };
-        Command command = new("repair", "Shows which data of a stopped server is damaged, and when it was written.")
-        {
-            yes,
-        };
+        Command command = new("repair", "Shows which data of a stopped server is damaged, and when it was written.") { yes };
         command.SetAction(
             (parsed, cancellation) =>
                 Task.Run(() => Run(terminal, parsed, parsed.GetValue(yes), cancellation), CancellationToken.None)

@@ -78,7 +78,9 @@ public sealed class CommandPageTests
 
         var varying = CommandTable.All.Where(command => command.OperationOf is not null).Select(command => $"`{command.Name}`");
         text.Append("\nFor some commands, the rights depend on the arguments: ").AppendJoin(", ", varying).Append(".\n");
-        text.Append("For example, `SET` with the option `GET` also needs `read`, and `EXPIRE` with a time of 0 needs `delete`.\n\n");
+        text.Append(
+            "For example, `SET` with the option `GET` also needs `read`, and `EXPIRE` with a time of 0 needs `delete`.\n\n"
+        );
         text.Append("| not offered | commands |\n|---|---|\n");
         foreach (var (family, names) in UnknownCommands.NotOffered)
         {

@@ -80,9 +80,7 @@ public sealed class FrameworkPageTests
         Table(
             "Keys and cookies",
             ("name for `--framework`", row => $"`{row.Name}`"),
-            ("key prefix by default", row =>
-                Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))
-            ),
+            ("key prefix by default", row => Join(row.Keys.Select(form => form.Pattern is "" ? "nothing" : $"`{form.Pattern}`"))),
             ("characters in the id", row =>
                 row.Id.MinLength == row.Id.MaxLength ? $"{row.Id.MinLength}" : $"{row.Id.MinLength} to {row.Id.MaxLength}"
             ),
