@@ -330,7 +330,7 @@ internal static class Settings
         Create("cassandra.protection", Boolean(), c => ref c.Protection,
             "If false, Holdfast does not retry, wait, probe Cassandra nodes or avoid failing ones. Use that only in tests."),
         Create("health.mode", OneOf(("act", HealthMode.Act), ("observe", HealthMode.Observe)), o => ref o.HealthMode,
-            "With `act`, Holdfast sends no requests to a failing Cassandra node until it works again. With `observe`, Holdfast only reports the node."),
+            "With `act`, Holdfast sends requests to a failing Cassandra node only as a last resort. With `observe`, Holdfast only reports the node."),
     ];
 
     /// <summary>Adds a setting that reads a secret from a file.</summary>

@@ -24,7 +24,7 @@ internal static class CoordinatorsCommand
             terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running requests finish.", CoordinatorEndpoints.DrainPath));
         coordinators.Add(Moving(
             terminal, "undrain", "Uses a drained Cassandra node again, as soon as it answers test queries.", CoordinatorEndpoints.UndrainPath));
-        Argument<HealthMode> mode = new("MODE") { Description = "act: sends no requests to a failing Cassandra node. observe: only reports it." };
+        Argument<HealthMode> mode = new("MODE") { Description = "act: avoids a failing Cassandra node while others work. observe: only reports it." };
         Command switching = new("mode", "Sets whether the instance avoids failing Cassandra nodes, until it restarts.") { mode };
         coordinators.Add(Asking(terminal, switching, parsed => (
             HttpMethod.Post, CoordinatorEndpoints.ModePath,
