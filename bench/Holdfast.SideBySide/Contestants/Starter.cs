@@ -119,7 +119,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
     public async Task<Contestant> BareAsync(string name)
     {
         var port = ServerProcess.FreePort();
-        var program = Path.Combine(repository, "bench/peers/bare/bin/Release/net10.0/bare");
+        var program = Path.Combine(repository, "bench/peers/bare/bin/Release/net11.0/bare");
         var process = Start(name, program, "--urls", $"http://127.0.0.1:{port}");
         await process.WaitUntilListeningAsync(port);
         return new Contestant(name, Dialect.Kask, port, [process]);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Holdfast.Lab.Control;
 using Holdfast.Lab.Faults;

@@ -22,7 +22,7 @@ internal static class ServicePath
             if (File.Exists(Path.Combine(folder.FullName, "Holdfast.slnx")))
             {
                 return ((string[])["Release", "Debug"])
-                    .Select(configuration => Path.Combine(folder.FullName, "src", "Holdfast", "bin", configuration, "net10.0", program))
+                    .Select(configuration => Path.Combine(folder.FullName, "src", "Holdfast", "bin", configuration, "net11.0", program))
                     .FirstOrDefault(File.Exists);
             }
         }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Npgsql;
 
 namespace Holdfast.Postgres.Connecting;
@@ -7,6 +8,14 @@ namespace Holdfast.Postgres.Connecting;
 internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnectionStringBuilder settings)
 {
     private const int ConnectSeconds = 5;
+
+    /// <summary>Npgsql refuses these keywords from its version 11 on. They have no meaning without its pool, which is off.</summary>
+    private static readonly string[] s_retiredKeywords =
+    [
+        "Multiplexing",
+        "Write Coalescing Buffer Threshold Bytes",
+        "WriteCoalescingBufferThresholdBytes",
+    ];
 
     public IReadOnlyList<HostAddress> Hosts => hosts;
 
@@ -65,7 +74,6 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
             Host = host.Name,
             Port = host.Port,
             Pooling = false,
-            Multiplexing = false,
             Enlist = false,
             CommandTimeout = 0,
             KeepAlive = 0,
@@ -95,7 +103,7 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
     {
         try
         {
-            NpgsqlConnectionStringBuilder settings = new(text);
+            NpgsqlConnectionStringBuilder settings = new(DropRetiredKeywords(text));
             LibpqParameters.Complete(settings, defaults);
             return (settings.Host ?? throw new FormatException("it has no Host"), settings);
         }
@@ -104,5 +112,16 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
             // Npgsql's message can quote the text.
             throw new FormatException("it is neither a URL that starts with postgres:// nor a valid connection string of Npgsql");
         }
+    }
+
+    private static string DropRetiredKeywords(string text)
+    {
+        DbConnectionStringBuilder pairs = new() { ConnectionString = text };
+        foreach (string keyword in s_retiredKeywords)
+        {
+            pairs.Remove(keyword);
+        }
+
+        return pairs.ConnectionString;
     }
 }

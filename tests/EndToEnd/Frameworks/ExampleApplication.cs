@@ -47,7 +47,7 @@ internal sealed class ExampleApplication : IDisposable
     /// <summary>Installs the packages of examples/express, and returns their folder.</summary>
     public static async Task<string> RequireExpressPackagesAsync()
     {
-        await ForeignProgram.RequireAsync("node", "-e", "if (parseInt(process.versions.node) < 20) throw 'needs Node.js 20 or later'");
+        await ForeignProgram.RequireAsync("node", "-e", "if (parseInt(process.versions.node) < 26) throw 'needs Node.js 26 or later'");
         string example = RepositoryRoot.Combine("examples", "express");
         await ForeignProgram.RequireNodePackagesAsync(example);
         return Path.Combine(example, "node_modules");

@@ -80,7 +80,7 @@ public sealed class AspireExampleTests(PackedClone clone) : IDisposable
     private ForeignProgram Start(params (string, string)[] environment) =>
         _user.Start(
             "dotnet",
-            ["bin/Debug/net10.0/aspire.dll"],
+            ["bin/Debug/net11.0/aspire.dll"],
             [
                 ("PATH", NewUser.Dotnet),
                 ("ASPIRE_VERSION_CHECK_DISABLED", "true"),

@@ -33,7 +33,7 @@ public sealed partial class ToolTests(PackedClone clone) : IDisposable
     public void A_platform_has_the_program_and_only_its_own_libraries(string platform, string rocksDb, string sodium)
     {
         using ZipArchive package = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(clone.Artifacts, $"Holdfast.{platform}.*")));
-        string built = clone.Combine("src/Holdfast/bin/Release/net10.0");
+        string built = clone.Combine("src/Holdfast/bin/Release/net11.0");
 
         var libraries = package.Entries.Select(entry => entry.Name).Where(name => NativeLibrary().IsMatch(name));
         Assert.Equivalent(new[] { rocksDb, sodium }, libraries, strict: true);

@@ -23,7 +23,7 @@ public sealed class OperatorEndpointsTests
         Assert.Equal("no-store", answer["Cache-Control"]);
         var health = JsonNode.Parse(answer.Text)!.AsObject();
         Assert.Equal(["version", "build_date", "build_host", "go_version"], health.Select(field => field.Key));
-        Assert.StartsWith(".NET 10", health["go_version"]!.GetValue<string>());
+        Assert.StartsWith(".NET 11", health["go_version"]!.GetValue<string>());
         Assert.StartsWith("{\n  \"version\": \"", answer.Text);
         Assert.EndsWith("\"\n}", answer.Text);
     }

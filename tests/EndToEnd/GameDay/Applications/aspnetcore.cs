@@ -1,7 +1,7 @@
 #:sdk Microsoft.NET.Sdk.Web
 #:property PublishAot=false
 #:property ThreadPoolMinThreads=32
-#:package Microsoft.Extensions.Caching.StackExchangeRedis@10.0.15
+#:package Microsoft.Extensions.Caching.StackExchangeRedis@11.0.0
 
 using System.Net.Sockets;
 

@@ -22,7 +22,7 @@ internal static class DebianPackage
             $"""
             [ ! -d "$1" ] || exit 0
             source=$(mktemp -d)
-            git archive {ReleasedCommit} | tar -x -C "$source"
+            tests/unpack-release {ReleasedCommit} "$source"
             "$source/ops/package" "$source/built" && mkdir -p "$(dirname "$1")" && mv "$source/built" "$1"
             rm -rf "$source"
             """
