@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Admin;
 

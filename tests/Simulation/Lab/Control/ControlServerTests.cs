@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Holdfast.Lab.Cluster.Judging;
 using Holdfast.Lab.Control;
 using Holdfast.Lab.Simulation;
