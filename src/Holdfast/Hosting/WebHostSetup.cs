@@ -21,6 +21,8 @@ internal static class WebHostSetup
     {
         // The empty builder has no configuration sources, log providers, middleware or signal handlers. The code below adds only the parts
         // in use.
+        // ASP.NET Core would put the path of each request into its trace, and the path has the session's key.
+        AppContext.SetSwitch("Microsoft.AspNetCore.Hosting.SuppressActivityOpenTelemetryData", true);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel.Configure).UseSockets(kestrel.Configure);
         builder.Services.AddSingleton(kestrel.CreateSockets);
