@@ -29,7 +29,11 @@ internal static class InheritedSockets
         select (passed.Name, new Socket(new SafeSocketHandle(passed.Descriptor, ownsHandle: true)));
 
     /// <summary>A socket that can be disposed. .NET shuts an owned socket down when it closes it, also for systemd.</summary>
-    public static Socket Borrow(nint descriptor) => new(new SafeSocketHandle(descriptor, ownsHandle: false));
+    /// <remarks>
+    /// The descriptor does not block, if a process has used it before. .NET would pass that mode on to each accepted socket, and a
+    /// <see cref="NetworkStream"/> refuses those. The property does not change the descriptor.
+    /// </remarks>
+    public static Socket Borrow(nint descriptor) => new(new SafeSocketHandle(descriptor, ownsHandle: false)) { Blocking = true };
 
     private static bool IsStored(string name) => name.StartsWith(StoredPrefix, StringComparison.Ordinal);
 
