@@ -46,9 +46,10 @@ internal static class Dialer
             socket?.Dispose();
             if (failure is SocketException or AuthenticationException or IOException)
             {
+                // The inner failure says why a handshake has failed, such as a certificate that was not accepted.
                 throw secure is null
                     ? new IOException(failure.Message, failure)
-                    : new HandshakeException(failure.Message, failure);
+                    : new HandshakeException((failure.InnerException ?? failure).Message, failure);
             }
 
             throw;
