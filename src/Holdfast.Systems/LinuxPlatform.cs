@@ -94,7 +94,7 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         }
     }
 
-    /// <summary>.NET 10 does not report a failed fsync.</summary>
+    /// <summary>Unlike .NET's error, this one says that it was the sync that failed.</summary>
     public override void SyncFile(FileStream file)
     {
         file.Flush();

@@ -34,7 +34,7 @@ internal sealed partial class MacPlatform : UnixPlatform
         RandomAccess.FlushToDisk(folder);
     }
 
-    /// <summary>.NET 10 does not report a failed sync.</summary>
+    /// <summary>Unlike .NET's error, this one says that it was the sync that failed.</summary>
     public override void SyncData(SafeFileHandle file, string path)
     {
         if (Control(file, FullSync) != 0 && Marshal.GetLastPInvokeError() is var error)

@@ -19,10 +19,8 @@ public sealed partial class PlatformTests : IDisposable
     [Fact]
     public void A_failed_fsync_is_an_error()
     {
-        const int NoDescriptor = int.MaxValue;
         using FileStream good = File.Create(_folder.Combine("file"));
-        using SafeFileHandle handle = new(NoDescriptor, ownsHandle: false);
-        using FileStream bad = new(handle, FileAccess.Write, bufferSize: 0);
+        using FileWithoutDescriptor bad = new(_folder.Combine("other"));
 
         Platform.Current.SyncFile(good);
         Assert.Contains("fsync failed", Assert.Throws<IOException>(() => Platform.Current.SyncFile(bad)).Message);
@@ -118,4 +116,9 @@ public sealed partial class PlatformTests : IDisposable
 
     [GeneratedRegex("""OperatingSystem\.Is|IsOSPlatform|"libc"|"kernel32|"/proc/|CreateFromPemFile""")]
     private static partial Regex SystemDependence();
+
+    private sealed class FileWithoutDescriptor(string path) : FileStream(path, FileMode.Create)
+    {
+        public override SafeFileHandle SafeFileHandle { get; } = new(int.MaxValue, ownsHandle: false);
+    }
 }
