@@ -19,10 +19,11 @@ internal static class WebHostSetup
         Func<ILogger> logger
     )
     {
-        // The empty builder has no configuration sources, log providers, middleware or signal handlers. The code below adds only the parts
-        // in use.
         // ASP.NET Core would put the path of each request into its trace, and the path has the session's key.
         AppContext.SetSwitch("Microsoft.AspNetCore.Hosting.SuppressActivityOpenTelemetryData", true);
+
+        // The empty builder has no configuration sources, log providers, middleware or signal handlers. The code below adds only the parts
+        // in use.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel.Configure).UseSockets(kestrel.Configure);
         builder.Services.AddSingleton(kestrel.CreateSockets);
