@@ -307,7 +307,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
 
             if (secret.Path.EndsWith("password", StringComparison.Ordinal) && file.Oddity is { } oddity)
             {
-                _warnings.Add($"{source.Place}: {secret.Path}_file: {path} {oddity}, and that is part of the password: remove it if the login fails");
+                _warnings.Add($"{source.Place}: {secret.Path}_file: {path} {oddity}, and that is part of the password: remove it if authentication fails");
             }
 
             return secret.Apply(entry with { Kind = EntryKind.Quoted, Text = file.Last }, _options);

@@ -126,7 +126,7 @@ internal sealed class RedisTranslation
         setting switch
         {
             ("redis.password", var text) when text != text.Trim() =>
-                "begins or ends with white space, such as a carriage return. As in Redis, that is part of the password: remove it if the login fails",
+                "begins or ends with white space, such as a carriage return. As in Redis, that is part of the password: remove it if authentication fails",
             ("redis.listen_address", var text)
                 when Hosts.Split(text) is var hosts && hosts.Contains("::") && !hosts.Contains("0.0.0.0") =>
                 "unlike Redis, Holdfast also serves all IPv4 addresses on the wildcard of IPv6: name each address to prevent that",

@@ -133,7 +133,7 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
             }
 
             report.Problems.Add(
-                "The old store needs a password, and Holdfast would refuse the application's login with it. Set redis.password_file."
+                "The old store needs a password, and Holdfast would refuse an application that sends it. Set redis.password_file."
             );
             Propose("redis.password_file", PasswordFile, "write the application's password into it");
         }

@@ -43,7 +43,7 @@ internal static class PasswordFile
     /// <summary>Valid lines that may not mean what their writer expects.</summary>
     public static IEnumerable<string> FindWarnings(string text)
     {
-        const string IsPart = "and that is part of the password: remove it if the login fails";
+        const string IsPart = "and that is part of the password: remove it if authentication fails";
         const string IsPassword = "but it is a password with all rights: remove it unless clients use it";
         var lines = LinesOf(text);
         return from line in lines
@@ -54,7 +54,7 @@ internal static class PasswordFile
                 [.., var last] when char.IsWhiteSpace(last) => $"ends with a space or a tab, {IsPart}",
                 [var first, ..] when char.IsWhiteSpace(first) => $"begins with a space or a tab, {IsPart}",
                 _ when line.Text.AsSpan().ContainsAny("\0\r\uFEFF\uFFFD") =>
-                    "has an invisible or invalid character: if the login fails, save the file as UTF-8 with line feeds",
+                    "has an invisible or invalid character: if authentication fails, save the file as UTF-8 with line feeds",
                 _ when lines.Count > 1 && line.Text.Length < ShortLength => $"is easy to guess, {IsPassword}",
                 _ => null,
             }

@@ -55,7 +55,7 @@ internal sealed class ConnectionHandshake(CqlConnection connection, ConnectionOp
 
         IsTimedOut = true;
         connection.Close(_step == Step.Authenticate
-            ? $"no answer to the login within {limit.TotalSeconds:0.#} s; a busy host needs a higher cassandra.connect_timeout_ms"
+            ? $"no answer to the credentials within {limit.TotalSeconds:0.#} s; a busy host needs a higher cassandra.connect_timeout_ms"
             : $"not ready: no answer within {limit.TotalSeconds:0.#} s");
     }
 

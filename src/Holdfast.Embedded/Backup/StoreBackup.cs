@@ -131,7 +131,7 @@ public static class StoreBackup
         FormatFile.WithSortedSets =>
             "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, collections of 16 KiB or more, or other newer entries. "
             + "Restore it with 0.4 or later.",
-        _ => "Holdfast 0.4 and earlier cannot restore this backup, because it has large collections in pages, keys in a database above 15, "
+        _ => "Holdfast 0.4 and earlier cannot restore this backup, because it has large collections in chunks, keys in a database above 15, "
             + "or TTLs from 'holdfast sessions expire-unlisted'. See docs/operate/upgrading.md#formats.",
     };
 

@@ -11,7 +11,7 @@ internal static partial class OldFailures
     private const string Forbidding = "forbids";
     private const string Lacking = "lacks or has renamed";
     private const string Password =
-        "refuses the login: check the user in the URL, and the password in move.password_file or the URL";
+        "refuses the credentials: check the user in the URL, and the password in move.password_file or the URL";
 
     public static bool IsOfLibrary(Exception failure) =>
         failure

@@ -28,7 +28,7 @@ internal static class ClientFindings
     public static IEnumerable<Finding> OfLockedOut(IEnumerable<string> addresses)
     {
         const string Problem =
-            "used to log in, and is now refused again and again, so its pages fail. Give it the present password or token, or add its old one again.";
+            "used to be admitted, and is now refused again and again, so its pages fail. Give it the present password or token, or add its old one again.";
         return addresses
             .Take(MaxRefusals)
             .Select(address => new Finding(Impact.ClientsFail, $"The application at {address} {Problem}")
@@ -70,7 +70,7 @@ internal static class ClientFindings
         return lockout is { IsByStrangers: true, Stranger: var (stranger, held) }
             ? new(
                 Impact.Warning,
-                $"{cause} {holder} {Remedy} {stranger} has most of the connections without a login ({held}). "
+                $"{cause} {holder} {Remedy} {stranger} has most of the unauthenticated connections ({held}). "
                     + "Block that address in the firewall, unless it is your application, a proxy, an instance or a load balancer."
             )
             : new(Impact.ClientsFail, $"{cause} {holder} {Remedy}") { PublicText = $"{cause} {Remedy}" };

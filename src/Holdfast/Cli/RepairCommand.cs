@@ -10,7 +10,7 @@ internal static class RepairCommand
 {
     private const string LogoutsUndone =
         "logouts of that time may be undone by the repair, and sessions of that time may be missing or have an older value. "
-        + "A large collection may lose the items of its damaged pages: the server rebuilds it at its first use, and logs that. "
+        + "A large collection may lose the items of its damaged chunks: the server rebuilds it at its first use, and logs that. "
         + "To log everybody out afterwards, start the server where no client reaches it, and run 'holdfast sessions end-all'.";
 
     public static Command Create(Terminal terminal)

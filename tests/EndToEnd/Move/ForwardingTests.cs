@@ -190,7 +190,7 @@ public sealed class ForwardingTests
 
         Assert.Equal(Bulk("in"), await holdfast.Redis!.AskAsync("GET s"));
         Assert.DoesNotContain("s3cret", holdfast.Output + finished);
-        Assert.Contains("refuses the login", await CheckAsync($"rediss://:wr0ng@localhost:{port}", tls));
+        Assert.Contains("refuses the credentials", await CheckAsync($"rediss://:wr0ng@localhost:{port}", tls));
         Assert.Contains("fails the TLS handshake", await CheckAsync($"rediss://:wr0ng@localhost:{port}", []));
 
         async Task<string> CheckAsync(string url, (string, string)[] settings)

@@ -107,7 +107,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
     {
         await using var instance = await StartAsync(s_password, s_fewConnections);
 
-        await UntilAsync("^Healthy .*without a login", instance, null, () => HoldAsync(instance.Redis!, "PING"));
+        await UntilAsync("^Healthy .*unauthenticated connections", instance, null, () => HoldAsync(instance.Redis!, "PING"));
         await ReleaseAsync();
 
         // The instance frees the old places one by one. Only a limit that is completely full stays degraded without new refusals.
@@ -212,7 +212,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
         await LoadPageAsync(Password);
 
-        await UntilAsync("^Degraded .*used to log in", instance, proxy, () => LoadPageAsync("the-old-password"));
+        await UntilAsync("^Degraded .*used to be admitted", instance, proxy, () => LoadPageAsync("the-old-password"));
 
         await UntilAsync("^Healthy", instance, proxy, () => LoadPageAsync(Password));
 
@@ -229,7 +229,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         await using var instance = await StartAsync(s_password);
         await LoadPageAsync(Password);
 
-        await UntilAsync("^Degraded .*used to log in", instance, null, () => LoadPageAsync("the-old-password"));
+        await UntilAsync("^Degraded .*used to be admitted", instance, null, () => LoadPageAsync("the-old-password"));
 
         await UntilAsync("^Healthy", instance, null, () => LoadPageAsync(Password));
 

@@ -44,7 +44,7 @@ internal sealed partial class RepairedCollections(IEntryStore store, ILogger log
     [LoggerMessage(
         890,
         LogLevel.Warning,
-        "A large {Type} in database {Database} had lost pages before the repair, and was rebuilt with {Saved} items in place of {Before}. "
+        "A large {Type} in database {Database} had lost chunks before the repair, and was rebuilt with {Saved} items in place of {Before}. "
             + "Some may be missing or outdated. If it is an index of sessions, let the application rebuild it (docs/storage/embedded.md#large-collections)"
     )]
     private static partial void Rebuilt(ILogger logger, string type, int database, int saved, int before);

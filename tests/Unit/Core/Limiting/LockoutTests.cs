@@ -41,6 +41,6 @@ public sealed class LockoutTests
 
         var finding = Assert.Single(ClientFindings.Of(lockout, []));
         Assert.Equal(Impact.Warning, finding.Impact);
-        Assert.Matches(@"89 connections are from 192.0.2.1.*leaks.*192.0.2.2 .*without a login \(11\)", finding.Text);
+        Assert.Matches(@"89 connections are from 192.0.2.1.*leaks.*192.0.2.2 .*unauthenticated connections \(11\)", finding.Text);
     }
 }
