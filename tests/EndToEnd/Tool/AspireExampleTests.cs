@@ -73,7 +73,13 @@ public sealed class AspireExampleTests(PackedClone clone) : IDisposable
         }
 
         await File.WriteAllTextAsync(file, code);
-        await clone.RunAsync("dotnet", "build", "examples/aspire");
+
+        string tools = _user.Combine("aspire");
+        await clone.RunAsync("dotnet", "tool", "install", "Aspire.Cli", "--version", "17.0.0", "--tool-path", tools);
+        await clone.RunAsync("dotnet", "build", "examples/aspire", $"-p:AspireCliPath={tools}/aspire");
+
+        // Aspire builds the web project at each start, and the new user's feed lacks its packages.
+        await clone.RunAsync("dotnet", "restore", "examples/aspnetcore-session", "--packages", _user.Combine("packages"));
     }
 
     /// <summary>The PATH has only .NET, so that Aspire finds neither another Holdfast nor a container engine.</summary>

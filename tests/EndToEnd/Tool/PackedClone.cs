@@ -34,7 +34,8 @@ public sealed class PackedClone : IAsyncLifetime
             program,
             arguments,
             limit.Token,
-            ("MSBUILDDISABLENODEREUSE", "1")
+            ("MSBUILDDISABLENODEREUSE", "1"),
+            ("ASPIRE_CLI_TELEMETRY_OPTOUT", "1")
         );
         Assert.True(result is { Succeeded: true }, $"{program} {string.Join(' ', arguments)}: {result?.Printed}");
         return result!.Value.Printed;
