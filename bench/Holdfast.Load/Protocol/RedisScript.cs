@@ -98,6 +98,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
             case (Operation.FillHashes, _):
                 SpringFields(_request.Array(10).Text("HMSET"u8).Text(SpringKey(session)));
                 _reply.Ok();
+                RenewHash(session);
                 break;
             case (Operation.HashPage, 0):
                 _request.Array(2).Text("HGETALL"u8).Text(SpringKey(session));
@@ -109,8 +110,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
                 _reply.Ok();
                 break;
             case (Operation.HashPage, 2):
-                _request.Array(3).Text("PEXPIREAT"u8).Text(SpringKey(session)).Text(NowMs + (LifeSeconds * 1000L));
-                _reply.Integer(1);
+                RenewHash(session);
                 break;
             case (Operation.FillFields, _):
                 SetFields(session, Math.Min(batch, sessions.Count - session));
@@ -178,6 +178,12 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
         }
 
         _reply.Integer(count);
+    }
+
+    private void RenewHash(int session)
+    {
+        _request.Array(3).Text("PEXPIREAT"u8).Text(SpringKey(session)).Text(NowMs + (LifeSeconds * 1000L));
+        _reply.Integer(1);
     }
 
     private void SpringFields(RespBuffer buffer)

@@ -66,7 +66,7 @@ internal static class RecommendedSetUp
         {
             SessionSet sessions = new(run.Sessions.Count, run.Sessions.ValueBytes, seed: ++seed << 60);
             var isHash = page == Operation.HashPage;
-            foreach (var contestant in all.Concat(isHash ? [] : all))
+            foreach (var contestant in all.Concat(all))
             {
                 Generator.Fill(contestant, sessions, isHash ? Operation.FillHashes : Operation.Fill, batch: isHash ? 1 : 16);
             }
