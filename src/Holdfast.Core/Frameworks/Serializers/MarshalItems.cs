@@ -53,6 +53,7 @@ internal sealed class MarshalItems(ByteReader reader)
             ';' => ByteReader.At(_symbols, ReadNumber()),
             '@' => ByteReader.At(_objects, ReadNumber()),
             '"' or 'f' or 'c' or 'm' => Keep(_objects, ReadText()), // also a float, a class and a module
+            '/' => ReadRegexp(),
             '[' => ReadList(),
             '{' => ReadMembers(Keep(_objects, Item.Collection())),
             '}' => ReadHashWithDefault(),
@@ -102,6 +103,13 @@ internal sealed class MarshalItems(ByteReader reader)
 
         ReadMembers(item).Members = item.Members.ConvertAll(member => (member.Name.TrimStart('@'), member.Value));
         return item;
+    }
+
+    private Item ReadRegexp()
+    {
+        ReadText();
+        reader.Byte(); // its options
+        return Keep(_objects, Item.Opaque());
     }
 
     private Item ReadHashWithDefault()

@@ -54,6 +54,7 @@ internal sealed class PickleItems(ByteReader reader)
         StackGlobal = 0x93,
         Memoize = 0x94,
         Frame = 0x95,
+        ByteArray8 = 0x96,
     }
 
     private Item Top => ByteReader.At(_stack, _stack.Count - 1);
@@ -96,6 +97,7 @@ internal sealed class PickleItems(ByteReader reader)
             Opcode.BinFloat => OpaqueAfter(reader.Take(sizeof(double))),
             Opcode.ShortBinUnicode or Opcode.ShortBinBytes => Item.Of(reader.Take(reader.Byte()).Span),
             Opcode.BinUnicode or Opcode.BinBytes => Item.Of(reader.Take(reader.LittleEndian(4)).Span),
+            Opcode.ByteArray8 => Item.Of(reader.Take(reader.LittleEndian(8)).Span),
             Opcode.BinGet => Recall(reader.Byte()),
             Opcode.LongBinGet => Recall(reader.LittleEndian(4)),
             Opcode.Tuple or Opcode.FrozenSet => ListOf(PopToMark()),
