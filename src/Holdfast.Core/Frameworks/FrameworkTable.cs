@@ -153,7 +153,11 @@ internal static class FrameworkTable
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.Php) { Sections = ["_sf2_attributes"], Logins = [new("_security_*", "*.0.id")] },
+            Format = new(Serializer.Php)
+            {
+                Sections = ["_sf2_attributes"],
+                Logins = [new("_security_main", "*.0.id"), new("_security_*", "*.0.id") { IsOfOtherUsers = true }],
+            },
         },
         new("flask", "Flask-Session")
         {

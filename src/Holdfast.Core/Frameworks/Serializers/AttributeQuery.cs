@@ -24,30 +24,43 @@ internal sealed record AttributeQuery(string Name, string Value)
 
     public Fit Judge(Item session, SessionFormat format)
     {
-        IdAttribute[] attributes = [new(Name), .. Name == User ? format.Logins : []];
         Walk walk = new();
-        var fits =
-            from attribute in attributes
+        var logins = (Name == User ? format.Logins : []).SelectMany(FindAll).ToList();
+        var byLogin = logins.Select(Judge).DefaultIfEmpty().Max();
+        var byName = FindAll(new(Name)).Select(Judge).DefaultIfEmpty().Max();
+
+        // If somebody else is logged in, the attribute may be an admin's filter, or the user as whom an admin acts.
+        var hasLogin = logins.Exists(login => login is { Attribute.IsOfOtherUsers: false, Ids.Count: > 0 });
+        var fit = new[] { byLogin, byName == Fit.Yes && hasLogin ? Fit.Unknown : byName }.Max();
+        return fit == Fit.No && walk.Steps > MaxSteps ? Fit.Unknown : fit;
+
+        IEnumerable<Finding> FindAll(IdAttribute attribute) =>
             from path in format.Sections.Select(section => $"{section}.{attribute.Name}").Append(attribute.Name)
             from found in walk.Find(session, path)
-            select Judge(found, attribute, walk);
-        var fit = fits.DefaultIfEmpty().Max();
-        return fit == Fit.No && walk.Steps > MaxSteps ? Fit.Unknown : fit;
+            select new Finding(attribute, found, FindIds(found, attribute, walk));
     }
 
     public override string ToString() => "(attribute)";
 
-    private Fit Judge(Item found, IdAttribute attribute, Walk walk)
+    private static List<Item> FindIds(Item found, IdAttribute attribute, Walk walk)
     {
         IEnumerable<Item> candidates =
             found.Kind == ItemKind.Text
                 ? [found]
                 : attribute.IdPaths.DefaultIfEmpty("id").SelectMany(path => walk.Find(found, path));
-        var ids = candidates.Where(item => item.Kind == ItemKind.Text).ToList();
+        return [.. candidates.Where(item => item.Kind == ItemKind.Text)];
+    }
+
+    private Fit Judge(Finding finding)
+    {
+        var (attribute, found, ids) = finding;
         return ids.Exists(id => id.Text == Value) ? (attribute.IsOfOtherUsers ? Fit.Unknown : Fit.Yes)
             : ids.Count > 0 || attribute.IsOfOtherUsers || found.Kind == ItemKind.Null ? Fit.No
             : Fit.Unknown;
     }
+
+    /// <summary>An attribute of the session, and the ids in it.</summary>
+    private sealed record Finding(IdAttribute Attribute, Item Found, List<Item> Ids);
 
     private sealed class Walk
     {
