@@ -73,6 +73,13 @@ internal sealed class UserWatch : IUserObserver
             Flushes = Flushes.Report(),
         };
 
+    /// <summary>How the keys of sessions begin, as the settings say or the sample shows.</summary>
+    public IEnumerable<string> PrefixesIn(int database) =>
+        Sample
+            .Keys.Where(keys => keys.Database == database)
+            .Select(keys => keys.Pattern[..^1])
+            .Union(Options.SessionKeys.PrefixesIn(database));
+
     public void NoteUse(in SessionKey key, in KeyUse use, IRequester client, long nowMs)
     {
         Sample.Note(key, use, client, nowMs);

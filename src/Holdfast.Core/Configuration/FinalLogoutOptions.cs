@@ -35,7 +35,7 @@ internal sealed class FinalLogoutOptions
 
         if (Time > TimeSpan.Zero && Time < TimeSpan.FromSeconds(1))
         {
-            yield return ([TimePath], "too short for a slow request: give 1s or more, or 0s for off");
+            yield return ([TimePath], "too short for a slow request: give 1s or more, or leave it out");
         }
     }
 }

@@ -91,9 +91,12 @@ internal sealed class Framework(string name, string title)
 
     private KeyForm? UnderOwnPrefix => AfterOwnPrefix is "" ? null : field ??= KeyForm.AfterName("", AfterOwnPrefix);
 
-    public bool HasDefaultKey(ReadOnlySpan<byte> key)
+    public bool HasDefaultKey(ReadOnlySpan<byte> key) => HasKeyOf(Keys, key);
+
+    /// <summary>Whether a key has one of these forms, with an id of this framework.</summary>
+    public bool HasKeyOf(KeyForm[] forms, ReadOnlySpan<byte> key)
     {
-        foreach (var form in Keys)
+        foreach (var form in forms)
         {
             if (form.Matches(key, Id))
             {

@@ -15,6 +15,17 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
 
     private readonly byte[]? _start = prefix is null ? null : Encoding.UTF8.GetBytes(prefix);
 
+    /// <summary>
+    /// An own prefix can also stand before the default one, as that of a Redis client does. A site's name can follow only a prefix
+    /// that ends with a separator, or "shop" would also take the keys of the site "shop_staff".
+    /// </summary>
+    private readonly KeyForm[] _formsAfterPrefix =
+        prefix is [.., var last] && char.IsLetterOrDigit(last)
+            ? [.. framework.Keys.Select(form => KeyForm.Exactly(form.Prefix))]
+            : framework.Keys;
+
+    private volatile bool _hasMetKey;
+
     public Framework Framework => framework;
 
     public string? Prefix => prefix;
@@ -23,6 +34,10 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
 
     /// <summary>What the keys have before the id. A site with a name of its own in its default keys has another prefix.</summary>
     public IEnumerable<string> Prefixes => _forms.Select(form => form.Prefix);
+
+    /// <summary>Whether no key has fitted this item since the start, so that its prefix or database may be wrong.</summary>
+    /// <remarks>A site with the package Holdfast.AspNetCore names its framework, and rightly has no such key.</remarks>
+    public bool LacksKeys => !_hasMetKey && framework.AllowsFinalLogouts;
 
     /// <summary>Reads names, each followed by its <c>prefix=</c> and <c>database=</c>. Returns the first wrong word, or null.</summary>
     public static string? Parse(IEnumerable<string> words, out List<NamedFramework> named)
@@ -67,10 +82,10 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
     /// <summary>Whether a key is a session of this item, or could be one with an id that the application makes itself.</summary>
     public bool MayHave(SessionKey key) =>
         Has(key)
-        || (
+        || NoteKey(
             !framework.SharesPrefix
-            && IsIn(key)
-            && Array.Exists(_forms, form => form.MatchesWithAnyId(Databases.NameOf(key).Span))
+                && IsIn(key)
+                && Array.Exists(_forms, form => form.MatchesWithAnyId(Databases.NameOf(key).Span))
         );
 
     /// <summary>A sentence for the start.</summary>
@@ -85,17 +100,24 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
     private static Framework? FindRow(string name) =>
         FrameworkTable.All.FirstOrDefault(row => row.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>An own prefix can also stand before the default one, as that of a Redis client does.</summary>
     private bool Has(in SessionKey key)
     {
         var name = Databases.NameOf(key).Span;
-        var hasForm = _start is not null && name.StartsWith(_start) && framework.HasDefaultKey(name[_start.Length..]);
-        foreach (var form in _forms)
+        var hasForm =
+            framework.HasKeyOf(_forms, name)
+            || (_start is not null && name.StartsWith(_start) && framework.HasKeyOf(_formsAfterPrefix, name[_start.Length..]));
+        return NoteKey(hasForm && IsIn(key));
+    }
+
+    /// <summary>Returns its argument. It writes only once, because the requests of all processors ask.</summary>
+    private bool NoteKey(bool fits)
+    {
+        if (fits && !_hasMetKey)
         {
-            hasForm = hasForm || form.Matches(name, framework.Id);
+            _hasMetKey = true;
         }
 
-        return hasForm && IsIn(key);
+        return fits;
     }
 
     private bool IsIn(in SessionKey key) => database is null || database == Databases.DatabaseOf(key.Utf8.Span);

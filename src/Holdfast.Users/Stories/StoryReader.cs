@@ -38,7 +38,7 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
             var keys = (
                 from number in some
-                from name in Cookies.KeysOf(text, [.. PrefixesIn(number).Append(prefix).OfType<string>()])
+                from name in Cookies.KeysOf(text, [.. users.PrefixesIn(number).Append(prefix).OfType<string>()])
                 select Databases.KeyOf(number, Encoding.UTF8.GetBytes(name))
             ).ToList();
             named.AddRange(keys);
@@ -77,13 +77,6 @@ internal sealed class StoryReader(IEntryStore store, UserWatch users)
 
         bool IsLikely(int number) => number == database || inUse.Contains(number) || occupied.Contains(number);
     }
-
-    /// <summary>How the keys of sessions begin, as the settings say or the sample shows.</summary>
-    private IEnumerable<string> PrefixesIn(int database) =>
-        users
-            .Sample.Keys.Where(keys => keys.Database == database)
-            .Select(keys => keys.Pattern[..^1])
-            .Union(users.Options.SessionKeys.PrefixesIn(database));
 
     private async Task<List<KeyFacts>> ReadAsync(IEnumerable<SessionKey> keys, CancellationToken cancellationToken)
     {

@@ -6,12 +6,19 @@ using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
+using Holdfast.Users;
 using Holdfast.Users.Stories;
 
 namespace Holdfast.Admin;
 
 /// <summary>POST /admin/sessions/end on the Unix socket ends chosen sessions. A search takes many requests, so it stops with its command.</summary>
-internal sealed partial class EndEndpoint(SessionService service, Mover mover, EndRequest request, HttpContext context)
+internal sealed partial class EndEndpoint(
+    SessionService service,
+    UserWatch users,
+    Mover mover,
+    EndRequest request,
+    HttpContext context
+)
 {
     public const string Path = "/admin/sessions/end";
 
@@ -24,14 +31,14 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
     private long _matched;
     private bool _stopsSaves = true;
 
-    public static AdminEndpoint Create(SessionService service, Mover mover) => new("POST", Path, async context =>
+    public static AdminEndpoint Create(SessionService service, UserWatch users, Mover mover) => new("POST", Path, async context =>
         {
             if (
                 await AdminHttp.ReadAsync(context, AdminJson.Default.EndRequest, """{"prefix": "sess:", "ends": false}""") is
                 { } request
             )
             {
-                await new EndEndpoint(service, mover, request, context).HandleAsync();
+                await new EndEndpoint(service, users, mover, request, context).HandleAsync();
             }
         });
 
@@ -81,7 +88,7 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
     {
         var keys =
             from database in await ListDatabasesAsync()
-            let prefixes = service.SessionKeys.PrefixesIn(database).Append(request.KeyPrefix).OfType<string>()
+            let prefixes = users.PrefixesIn(database).Append(request.KeyPrefix).OfType<string>()
             from name in request.Key!.Contains(';') ? [request.Key] : Cookies.KeysOf(request.Key, prefixes)
             let key = Databases.KeyOf(database, Encoding.UTF8.GetBytes(name))
             where service.Store.Supports(key, Need.Key)
@@ -186,6 +193,10 @@ internal sealed partial class EndEndpoint(SessionService service, Mover mover, E
             {
                 Examined = _examined,
                 Unjudged = _ender.Unjudged,
+                FrameworksWithoutKeys =
+                    next is null && request is { Attribute: not null, Database: null, Prefix: null }
+                        ? [.. service.SessionKeys.Frameworks.Where(named => named.LacksKeys).Select(named => $"{named}")]
+                        : null,
             },
             AdminJson.Default.EndStep
         );

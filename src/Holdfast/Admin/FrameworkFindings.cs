@@ -17,6 +17,14 @@ internal static class FrameworkFindings
                     + "So their logouts are not final, and their loss raises no alert. Correct the framework, its prefix or its database."
             );
         }
+        else if (users.SessionKeys.Count > 0 && named.Where(one => one.LacksKeys).ToList() is [_, ..] unused)
+        {
+            yield return new(
+                Impact.Warning,
+                $"Other sessions are in use, but no key since the start has fitted '{string.Join("' or '", unused)}' of sessions.frameworks. "
+                    + "If that application has users, their logouts are not final. Then correct its prefix or its database."
+            );
+        }
 
         if (notFinal is not null)
         {

@@ -25,7 +25,7 @@ internal static partial class SessionsEndpoints
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
             WhyEndpoint.Create(service, users),
-            EndEndpoint.Create(service, mover),
+            EndEndpoint.Create(service, users, mover),
         ];
 
     /// <summary>Returns null after a success. A client that disconnects does not cancel it.</summary>

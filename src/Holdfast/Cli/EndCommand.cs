@@ -138,6 +138,7 @@ internal static partial class EndCommand
             {
                 Examined = total.Examined + step.Examined,
                 Unjudged = total.Unjudged + step.Unjudged,
+                FrameworksWithoutKeys = step.FrameworksWithoutKeys,
             };
             if (total.Next is null)
             {
@@ -174,7 +175,13 @@ internal static partial class EndCommand
                 : $"could not judge {Sessions(total.Unjudged)}, which may be this user's. Holdfast cannot read a session that is encrypted, "
                     + "or that has another serializer. For a member of an object, or the login of another guard or scope, give its whole name, "
                     + "as in --attribute user.email=VALUE or --attribute 'login_admin_*=17'. "
-                    + "For the logins of Holdfast.AspNetCore, use --user.",
+                    + "For the logins of Holdfast.AspNetCore, use --user. "
+                    + "A session is also left if it has this value in 'user', but the framework's login names somebody else. "
+                    + "To find out which application has these sessions, search again with --database or --starting-with.",
+            total is { Examined: > 0, FrameworksWithoutKeys: [_, ..] unused }
+                ? $"no key fits '{string.Join("' or '", unused)}' of sessions.frameworks. If that application has sessions, "
+                    + "they were not searched: correct its prefix or database, or search them with --starting-with."
+                : null,
             total.Matched > 0 ? null
             : request.Attribute is not null && total.Examined == 0
                 ? "no key has the form of a session. Name the framework and its prefix in sessions.frameworks, or add --starting-with."

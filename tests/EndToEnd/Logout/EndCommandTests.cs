@@ -120,6 +120,48 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         Assert.Contains("ended 1 session", await EndAsync(holdfast, 0, $"connect.sid=s%3A{2:x32}.signature", "--yes"));
     }
 
+    [Fact]
+    public async Task A_search_fails_while_one_of_the_named_frameworks_has_no_key()
+    {
+        await using var holdfast = await HoldfastProcess.StartAsync(
+            _folder.Combine("data"),
+            environment: [Listing, ("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__SESSIONS__FRAMEWORKS", "express,scs")]
+        );
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        await client.AskAsync("SET", $"myapp:{0:x32}", """{"user":17}""");
+        await client.AskAsync("SET", $"scs:session:{0:x43}", "not gob");
+
+        Assert.Contains("no key fits 'express' of", await EndAsync(holdfast, 1, "--attribute", "user=17"));
+
+        await client.AskAsync("DEL", $"scs:session:{0:x43}");
+        await client.AskAsync("SET", $"sess:{0:x32}", """{"user":17}""");
+        Assert.Contains("found 1 session", await EndAsync(holdfast, 0, "--attribute", "user=17"));
+    }
+
+    [Fact]
+    public async Task A_cookie_ends_its_session_under_the_name_of_a_site_in_use()
+    {
+        await using var holdfast = await HoldfastProcess.StartAsync(
+            _folder.Combine("data"),
+            environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__SESSIONS__FRAMEWORKS", "django")]
+        );
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        string[] ids = [.. Enumerable.Range(0, 8).Select(_ => $"{Guid.NewGuid():N}")];
+        foreach (var key in ids.Select(id => $"shop:1:django.contrib.sessions.cache{id}"))
+        {
+            await client.AskAsync("SET", key, "in", "EX", "3600");
+            await client.AskAsync("GET", key);
+        }
+
+        await Eventually.TrueAsync(
+            async () => (await holdfast.RunAsync("status")).Output.Contains("shop:1:django", StringComparison.Ordinal),
+            "the status shows the keys"
+        );
+
+        Assert.Contains("ended 1 session", await EndAsync(holdfast, 0, $"sessionid={ids[0]}", "--yes"));
+        Assert.Equal(":7\r\n", await client.AskAsync("DBSIZE"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -42,12 +42,18 @@ public sealed class SiteFactsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("express,prefix=shop:", "setting", "flush")]
-    [InlineData("django,express,prefix=shop:,database=0", "setting", "flush")]
-    [InlineData("express,prefix=shop:,database=1", "likely", null)]
-    [InlineData("express", "likely", null)]
-    [InlineData(null, "likely", null)]
-    public async Task Keys_with_a_prefix_of_their_own_page_only_if_they_are_named(string? named, string basis, string? cause)
+    [InlineData("express,prefix=shop:", "setting", "flush", "^$")]
+    [InlineData("aspnetcore,express,prefix=shop:", "setting", "flush", "^$")]
+    [InlineData("django,express,prefix=shop:,database=0", "setting", "flush", "has fitted 'django' of")]
+    [InlineData("express,prefix=shop:,database=1", "likely", null, "does not name")]
+    [InlineData("express", "likely", null, "does not name")]
+    [InlineData(null, "likely", null, "^$")]
+    public async Task Keys_with_a_prefix_of_their_own_page_only_if_they_are_named(
+        string? named,
+        string basis,
+        string? cause,
+        string warning
+    )
     {
         _watch = StartInstance(named is null ? null : TestService.Naming(named));
         var server = ServerOf("express");
@@ -55,7 +61,7 @@ public sealed class SiteFactsTests : IDisposable
         await RequestAsync(server, "login", "page");
         Assert.Equal(basis, Assert.Single(_watch.Read().SessionKeys).Basis);
         var warnings = FrameworkFindings.Of(_watch.Options.SessionKeys.Frameworks, _watch.Read(), notFinal: null);
-        Assert.Equal(named is not null && cause is null, warnings.Any());
+        Assert.Matches(warning, warnings.Select(one => one.Text).SingleOrDefault(""));
 
         _storage.Flush(_watch, 0, "10.0.0.7");
         await PassAsync(10);
