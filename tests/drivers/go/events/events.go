@@ -65,7 +65,11 @@ type hosts struct {
 func (h *hosts) set(host *gocql.HostInfo, up bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.up[host.ConnectAddress().String()] = up
+	address := host.ConnectAddress().String()
+	// gocql reports a failed pool from another goroutine, so a host can go down just after its removal.
+	if _, isKnown := h.up[address]; isKnown || up {
+		h.up[address] = up
+	}
 }
 
 func (h *hosts) AddHost(host *gocql.HostInfo) {
@@ -100,8 +104,8 @@ func connect(address string, policy gocql.HostSelectionPolicy, logger gocql.StdL
 	cluster := gocql.NewCluster(address)
 	cluster.Port = *port
 	cluster.ProtoVersion = *version
-	cluster.Timeout = 10 * time.Second
-	cluster.ConnectTimeout = 5 * time.Second
+	cluster.Timeout = time.Minute
+	cluster.ConnectTimeout = time.Minute
 	cluster.Logger = logger
 	cluster.PoolConfig.HostSelectionPolicy = policy
 	session, err := cluster.CreateSession()
