@@ -43,6 +43,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
         {
             { Replicas: not null } => TraitsWhileForwarding,
             { Kind: RouteKind.OwnStore } => store.Traits,
+            null => TraitsBeforeRoute,
             _ => TraitsDuringMove,
         };
 
@@ -68,6 +69,9 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
 
     private StoreTraits TraitsDuringMove =>
         field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true, RenewalSlack = default };
+
+    /// <summary>Usually no move follows. A save must then have looked whether its key has had slack, or the key could get it twice.</summary>
+    private StoreTraits TraitsBeforeRoute => field ??= TraitsDuringMove with { RenewalSlack = store.Traits.RenewalSlack };
 
     private StoreTraits TraitsWhileForwarding =>
         field ??= TraitsDuringMove with { TakesLargeCollectionsWhole = store.Capabilities.PageOwners is not null };

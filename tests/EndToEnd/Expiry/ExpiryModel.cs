@@ -97,9 +97,10 @@ internal sealed class ExpiryModel(int seed, FakeTimeProvider time, IReadOnlyList
         {
             // The first steps are those of a usual session, so that most lives get slack.
             await (step < 3 ? RenewAsync("EXPIRE {key} {s}") : StepAsync());
-            using var stored = (await instances[0].Store.ReadAsync(EntryCalls.Key(_key), CancellationToken.None)).Entry?.Value;
+            var entry = (await instances[0].Store.ReadAsync(EntryCalls.Key(_key), CancellationToken.None)).Entry;
+            using var stored = entry?.Value;
             _storedMs = stored?.Entry.EndsAtMs ?? 0;
-            _log.Add($"  stored {_storedMs - NowMs} ms, Redis {_redisMs - NowMs} ms");
+            _log.Add($"  stored {_storedMs - NowMs} ms, Redis {_redisMs - NowMs} ms, slack {entry?.Slack}");
             Assert.True(
                 _redisMs <= _storedMs && _storedMs <= _redisMs + _slackMs + ToleranceMs,
                 $"seed {seed}, slack {_slackMs} ms; {TestRun.Replay}\n{string.Join('\n', _log)}"

@@ -59,6 +59,25 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
         Assert.InRange(await TtlAsync() - (1_800 - (Saves * (pauseMs / 1000))), 1, SlackSeconds);
     }
 
+    /// <summary>Such a save can arrive before its instance knows that no move is under way. It takes several starts to meet that.</summary>
+    [Fact]
+    public async Task On_PostgreSQL_the_first_save_after_a_start_lets_no_key_get_slack_again()
+    {
+        await RestartOnPostgresAsync();
+        await AskAsync("SETEX k 1800 a");
+        await AskAsync("EXPIRE k 1800");
+        await AskAsync($"EXPIRE k {await TtlAsync()}");
+
+        for (var start = 0; start < TestRun.Count(3, 15, 50); start++)
+        {
+            await RestartOnPostgresAsync();
+            await AskAsync($"SETEX k 1800 v{start}", turn: 1);
+            await AskAsync("EXPIRE k 1800", turn: 1);
+
+            Assert.Equal(1_800, await TtlAsync());
+        }
+    }
+
     [Fact]
     public async Task On_the_embedded_store_only_the_first_crash_adds_to_a_TTL_that_is_written_back()
     {
