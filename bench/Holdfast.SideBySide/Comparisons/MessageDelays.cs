@@ -55,7 +55,10 @@ internal static class MessageDelays
     {
         using BlockingRedis publisher = new(from.Port);
         using BlockingRedis subscriber = new(to.Port);
-        subscriber.Subscribe("logouts");
+
+        // For a moment, the publisher's instance still counts the subscriber of an earlier run. So each run has its own channel.
+        var channel = RandomNumberGenerator.GetHexString(8);
+        subscriber.Subscribe(channel);
         var delays = new double[Messages];
         for (var index = 0; index < delays.Length; index++)
         {
@@ -65,7 +68,7 @@ internal static class MessageDelays
             publisher.Run(
                 ":1",
                 [
-                    ["PUBLISH", "logouts", text],
+                    ["PUBLISH", channel, text],
                 ]
             );
             subscriber.Hear(text);
