@@ -146,7 +146,8 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
             environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__SESSIONS__FRAMEWORKS", "django")]
         );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
-        string[] ids = [.. Enumerable.Range(0, 8).Select(_ => $"{Guid.NewGuid():N}")];
+        var random = new Random(17);
+        string[] ids = [.. Enumerable.Range(0, 8).Select(_ => random.GetHexString(32, lowercase: true))];
         foreach (var key in ids.Select(id => $"shop:1:django.contrib.sessions.cache{id}"))
         {
             await client.AskAsync("SET", key, "in", "EX", "3600");
