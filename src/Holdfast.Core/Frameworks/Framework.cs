@@ -57,6 +57,9 @@ internal sealed class Framework(string name, string title)
     /// <summary>What the key of a session's lock has before and after the id; null if it takes no locks.</summary>
     public (string BeforeId, string AfterId)? Lock { get; init; }
 
+    /// <summary>The text between the prefix and the id of a timer: a key whose expiry announces a session's timeout. Null without timers.</summary>
+    public string? BeforeIdOfTimer { get; init; }
+
     public required string CookieName { get; init; }
 
     public required CookieForm Cookie { get; init; }

@@ -131,6 +131,7 @@ internal static class FrameworkTable
             Keys = [Exactly("spring:session:sessions:")],
             Id = s_guid,
             AfterOwnPrefix = ":sessions:",
+            BeforeIdOfTimer = "expires:",
             CookieName = "SESSION",
             Cookie = CookieForm.Base64,
             DeletedBy = "invalidate()",

@@ -39,6 +39,17 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
     /// <remarks>A site with the package Holdfast.AspNetCore names its framework, and rightly has no such key.</remarks>
     public bool LacksKeys => !_hasMetKey && framework.AllowsFinalLogouts;
 
+    /// <summary>Empty for a framework without <see cref="Framework.BeforeIdOfTimer"/>.</summary>
+    private KeyForm[] TimerForms =>
+        field ??= framework.BeforeIdOfTimer is { } beforeId
+            ?
+            [
+                .. Prefixes
+                    .Union(_formsAfterPrefix.Select(form => prefix + form.Prefix))
+                    .Select(start => KeyForm.Exactly(start + beforeId)),
+            ]
+            : [];
+
     /// <summary>Reads names, each followed by its <c>prefix=</c> and <c>database=</c>. Returns the first wrong word, or null.</summary>
     public static string? Parse(IEnumerable<string> words, out List<NamedFramework> named)
     {
@@ -77,6 +88,20 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
         }
 
         return null;
+    }
+
+    /// <summary>Whether the expiry of a key tells one of these frameworks that a session has timed out.</summary>
+    public static bool IsTimer(NamedFramework[] named, in SessionKey key)
+    {
+        foreach (var one in named)
+        {
+            if (one.Framework.HasKeyOf(one.TimerForms, Databases.NameOf(key).Span) && one.IsIn(key))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Whether a key is a session of this item, or could be one with an id that the application makes itself.</summary>

@@ -8,11 +8,7 @@ internal readonly record struct ExpiryTerms
     /// <summary>True if the last renewal has named a time, and not a TTL.</summary>
     public bool IsAbsolute { get; init; }
 
-    /// <summary>
-    /// True for the hash of a named framework that stores the time of each page, and refuses a session that is too old. A late expiry
-    /// keeps nobody logged in then, so even an absolute time gets slack.
-    /// </summary>
-    public bool IsCheckedByFramework { get; init; }
+    public ExpiryRole Role { get; init; }
 
     /// <summary>True if a command of this transaction has named the present expiry as a TTL.</summary>
     public bool HasNamedTtl { get; init; }
@@ -31,8 +27,8 @@ internal readonly record struct ExpiryTerms
 
     /// <summary>An expiry that may include slack already gets no more with a new value, or slack would add up over crashes.</summary>
     public Leeway Leeway =>
-        Slack == SlackState.Barred ? Leeway.None
-        : IsCheckedByFramework ? (Slack == SlackState.None ? Leeway.InAllWrites : Leeway.InRenewals)
+        Slack == SlackState.Barred || Role == ExpiryRole.Timer ? Leeway.None
+        : Role == ExpiryRole.CheckedByFramework ? (Slack == SlackState.None ? Leeway.InAllWrites : Leeway.InRenewals)
         : IsAbsolute ? Leeway.None
         : Leeway.InRenewals;
 }

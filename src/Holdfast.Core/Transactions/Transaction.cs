@@ -170,7 +170,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
     public void NoteTtl(SessionKey key, bool allowsSlack = true)
     {
         var slot = SlotOf(key);
-        allowsSlack &= service.Store.Traits.RenewalSlack.IsOn;
+        allowsSlack &= slot.Terms.Role != ExpiryRole.Timer && service.Store.Traits.RenewalSlack.IsOn;
         slot.PlanExpiry(slot.Terms with { HasNamedTtl = true, AllowsSlack = allowsSlack });
     }
 
@@ -178,7 +178,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
     public void NoteTime(SessionKey key)
     {
         var slot = SlotOf(key);
-        var allowsSlack = slot.Terms.IsCheckedByFramework && service.Store.Traits.RenewalSlack.IsOn;
+        var allowsSlack = slot.Terms.Role == ExpiryRole.CheckedByFramework && service.Store.Traits.RenewalSlack.IsOn;
         slot.PlanExpiry(slot.Terms with { AllowsSlack = allowsSlack });
     }
 
@@ -308,8 +308,11 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         return slot;
     }
 
-    private bool IsCheckedByFramework(KeySlot slot) =>
-        slot.Value is { Kind: EntryKind.Hash } && NamedFramework.Find(service.CheckingAge, slot.Key) is not null;
+    private ExpiryRole RoleOf(KeySlot slot) =>
+        slot.Value is { Kind: EntryKind.Hash } && NamedFramework.Find(service.CheckingAge, slot.Key) is not null
+            ? ExpiryRole.CheckedByFramework
+        : NamedFramework.IsTimer(service.CheckingAge, slot.Key) ? ExpiryRole.Timer
+        : ExpiryRole.Plain;
 
     private void Require(Changes level) => Changes = level > Changes ? level : Changes;
 
@@ -327,9 +330,9 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         }
 
         _writtenBytes += slot.WrittenBytes;
-        if (slot.Terms.IsCheckedByFramework != IsCheckedByFramework(slot))
+        if (RoleOf(slot) is var role && role != slot.Terms.Role)
         {
-            slot.PlanExpiry(slot.Terms with { IsCheckedByFramework = !slot.Terms.IsCheckedByFramework });
+            slot.PlanExpiry(slot.Terms with { Role = role });
         }
 
         Require(IsOver(expiresAtMs) ? Changes.Deletes : level);

@@ -87,6 +87,15 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [Fact]
+    public async Task The_key_that_announces_the_expiry_of_an_indexed_Spring_gets_no_slack()
+    {
+        const string Timer = "spring:session:sessions:expires:5d1c0e7a-92b4-4f6e-8a37-c4e9b0d2f815";
+        string[] page = [$"APPEND {Timer} ", $"PEXPIRE {Timer} 36000000"];
+
+        await AssertTtlAsync(36_000, [.. page, .. page, $"RENAME {Timer} k"]);
+    }
+
+    [Fact]
     public async Task Over_HTTP_a_renewal_and_a_save_of_the_same_bytes_get_the_slack()
     {
         using HttpClient http = new() { BaseAddress = _holdfast.Sessions };

@@ -18,6 +18,7 @@ public sealed class AfterCrashTests : IAsyncLifetime
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeSeconds(2_000_000_000));
     private EmbeddedServer _server = null!;
     private RedisSocket _client = null!;
+    private int _crashes;
 
     public async ValueTask InitializeAsync()
     {
@@ -107,6 +108,20 @@ public sealed class AfterCrashTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_session_of_an_indexed_Spring_outlives_the_key_that_announces_its_expiry()
+    {
+        var timer = Spring.Replace("sessions:", "sessions:expires:", StringComparison.Ordinal);
+        string[] page = [$"HMSET {Spring} a 0", $"APPEND {timer} ", $"PEXPIRE {timer} 7200000", $"PEXPIRE {Spring} 7500000"];
+        await AskAsync(page);
+        _time.Advance(TimeSpan.FromSeconds(480));
+
+        await AskAsync(page);
+
+        Assert.Equal(StartMs + 7_680_000, await ExpiryAfterCrashAsync(timer));
+        Assert.InRange(await ExpiryAfterCrashAsync(Spring) ?? 0, StartMs + 7_980_000, StartMs + 8_730_000);
+    }
+
+    [Fact]
     public async Task The_absolute_time_of_any_other_hash_is_exact()
     {
         await AskAsync("HMSET k a 0", $"PEXPIREAT k {StartMs + 1_800_000}", "HMSET k a 1");
@@ -137,7 +152,7 @@ public sealed class AfterCrashTests : IAsyncLifetime
 
     private async Task<long?> ExpiryAfterCrashAsync(string key = "k")
     {
-        var (data, crashed) = (_folder.Combine("data"), _folder.Combine("crashed"));
+        var (data, crashed) = (_folder.Combine("data"), _folder.Combine($"crashed-{++_crashes}"));
         using (var copy = Process.Start("cp", ["-a", data, crashed]))
         {
             await copy.EndAsync();

@@ -101,7 +101,7 @@ internal sealed class SlackRenewals
                 );
 
     /// <summary>Such a framework computes the time from its own clock, so the time gets slack although it repeats no TTL exactly.</summary>
-    private static bool NamesCheckedTime(KeySlot slot) => slot.Terms is { IsCheckedByFramework: true, IsAbsolute: true };
+    private static bool NamesCheckedTime(KeySlot slot) => slot.Terms is { Role: ExpiryRole.CheckedByFramework, IsAbsolute: true };
 
     private static ReadOnlySequence<byte> BytesOf(KeySlot put) => put.Value is StringValue value ? new(value.Bytes) : put.Body;
 

@@ -69,6 +69,21 @@ public sealed class FrameworkTableTests
     public void Only_the_default_form_of_a_framework_is_recognized(string key, string? framework) =>
         Assert.Equal(framework, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key))?.Name);
 
+    [Theory]
+    [InlineData("spring", "spring:session:sessions:expires:" + Uuid, true)]
+    [InlineData("spring", "spring:session:sessions:" + Uuid, false)]
+    [InlineData("spring,database=1", "spring:session:sessions:expires:" + Uuid, false)]
+    [InlineData("spring,prefix=shop", "shop:sessions:expires:" + Uuid, true)]
+    [InlineData("spring,prefix=shop", "spring:session:sessions:expires:" + Uuid, false)]
+    [InlineData("spring,prefix=shop:", "shop:spring:session:sessions:expires:" + Uuid, true)]
+    [InlineData("aspnetcore", "expires:" + Uuid, false)]
+    public void A_timer_is_found_under_the_prefix_of_its_sessions(string setting, string key, bool isTimer)
+    {
+        Assert.Null(NamedFramework.Parse(setting.Split(','), out var named));
+
+        Assert.Equal(isTimer, NamedFramework.IsTimer([.. named], new(Encoding.UTF8.GetBytes(key))));
+    }
+
     [Fact]
     public void A_framework_whose_logouts_cannot_always_be_final_says_what_they_need() =>
         Assert.All(FrameworkTable.All.Where(row => !row.AllowsFinalLogouts || row.Reuse == IdReuse.UnlessChecked), row =>
