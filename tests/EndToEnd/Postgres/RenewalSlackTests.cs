@@ -96,6 +96,17 @@ public sealed class RenewalSlackTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [Fact]
+    public async Task The_latest_possible_time_of_Spring_does_not_overflow_with_its_slack()
+    {
+        const string Key = "spring:session:sessions:5d1c0e7a-92b4-4f6e-8a37-c4e9b0d2f815";
+        await _client.AskAsync("HMSET", Key, "lastAccessedTime", "0");
+
+        await _client.AskAsync("PEXPIREAT", Key, $"{long.MaxValue - 1}");
+
+        Assert.Equal($":{long.MaxValue}\r\n", await _client.AskAsync("PEXPIRETIME", Key));
+    }
+
+    [Fact]
     public async Task Over_HTTP_a_renewal_and_a_save_of_the_same_bytes_get_the_slack()
     {
         using HttpClient http = new() { BaseAddress = _holdfast.Sessions };

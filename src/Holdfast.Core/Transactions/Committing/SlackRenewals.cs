@@ -160,7 +160,7 @@ internal sealed class SlackRenewals
         entry is { } stored
         && (NamesCheckedTime(slot) || (stored.Slack != SlackState.Barred && SlackRule.RepeatsTtl(stored, TtlMsOf(slot))))
         && Renews(slot, stored)
-            ? _slack.GrantFor(slot.ExpiresAtMs - _transaction.NowMs)
+            ? Math.Min(_slack.GrantFor(slot.ExpiresAtMs - _transaction.NowMs), long.MaxValue - slot.ExpiresAtMs)
             : 0;
 
     /// <summary>
