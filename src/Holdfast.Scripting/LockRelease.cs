@@ -68,7 +68,7 @@ internal sealed partial record LockRelease(
                     var command when command == delete => $"DELETE{call.Groups["loop"].Value}",
                     _ => call.Value,
                 });
-        code = code.Replace("ARGV [ 1 ]", "TOKEN", StringComparison.Ordinal);
+        code = FirstArgument().Replace(code, "TOKEN");
         if (LocalOfRead().Match(code) is { Success: true, Groups: var local })
         {
             var words = local["rest"].Value.Split(' ');
@@ -90,6 +90,9 @@ internal sealed partial record LockRelease(
     /// <summary>A call for the first key, or for that of Redlock's loop.</summary>
     [GeneratedRegex(@"(?<![^ ])redis \. p?call \( '(?<command>[a-z]+)' , (?:KEYS \[ 1 \]|(?<loop>key)) \)")]
     private static partial Regex Call();
+
+    [GeneratedRegex(@"(?<![^ ])ARGV \[ 1 \]")]
+    private static partial Regex FirstArgument();
 
     [GeneratedRegex(@"\Alocal (?!(?:redis|KEYS|ARGV) )(?<name>\w+) = READ (?<rest>(?:if|return) .*)\z")]
     private static partial Regex LocalOfRead();

@@ -74,6 +74,7 @@ public sealed class LockReleaseTests
     [InlineData($"if {Get} == ARGV[1] then return {Del} else --[[ ]] {Del}\n return 0 end")]
     [InlineData($"local ARGV = {Get} if ARGV == ARGV[1] then return {Del} else return 0 end")]
     [InlineData($"if my{Get} == ARGV[1] then return {Del} else return 0 end")]
+    [InlineData($"local myTOKEN = {Get} if myARGV[1] == ARGV[1] then return {Del} else return 0 end")]
     [InlineData($"if READ == TOKEN then return {Del} else return 0 end")]
     public void Any_other_script_is_left_to_Lua(string script) => Assert.Null(LockRelease.Recognize(script));
 
