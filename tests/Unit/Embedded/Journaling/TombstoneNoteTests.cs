@@ -1,3 +1,5 @@
+using System.Globalization;
+using Holdfast.Embedded.Journaling;
 using Holdfast.Sessions;
 using Xunit;
 using static Holdfast.Sessions.Contract.EntryCalls;
@@ -21,7 +23,7 @@ public sealed class TombstoneNoteTests : IDisposable
         using var crashed = _folder.Copy();
         await store.DisposeAsync();
 
-        Assert.EndsWith($"-{endMs}.tombstones", Assert.Single(NotesIn(_folder)), StringComparison.Ordinal);
+        Assert.Contains($"-{endMs}-", Assert.Single(NotesIn(_folder)), StringComparison.Ordinal);
         Assert.Empty(NotesIn(crashed));
         foreach (var folder in (DataFolder[])[_folder, _folder, crashed, crashed])
         {
@@ -56,9 +58,26 @@ public sealed class TombstoneNoteTests : IDisposable
         }
 
         var note = Assert.Single(NotesIn(_folder));
-        File.Move(note, note.Replace($"-{endMs}.", "-0.", StringComparison.Ordinal));
+        var generation = long.Parse(Path.GetFileName(note).Split('-')[0], CultureInfo.InvariantCulture);
+        File.Delete(note);
+        TombstoneNote.Write(Path.GetDirectoryName(note)!, generation, endMs: 0);
 
         Assert.Equal(StoreStatus.Ok, await SaveAsync(_folder, endMs));
+    }
+
+    [Fact]
+    public async Task A_note_with_a_damaged_time_does_not_count()
+    {
+        long endMs;
+        await using (var store = _folder.Open())
+        {
+            endMs = await EndSessionAsync(store);
+        }
+
+        var note = Assert.Single(NotesIn(_folder));
+        File.Move(note, note.Replace($"-{endMs}-", $"-{endMs / 10}-", StringComparison.Ordinal));
+
+        Assert.Equal(StoreStatus.Exists, await SaveAsync(_folder, endMs));
     }
 
     private static string[] NotesIn(DataFolder folder) =>
