@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Frameworks;
 using Holdfast.Peers;
 using Holdfast.Sessions;
+using Holdfast.Threading;
 using Holdfast.Users.History;
 using Holdfast.Users.Losses;
 using Holdfast.Users.Sampling;
@@ -189,7 +190,7 @@ internal sealed class UserWatch : IUserObserver
     {
         while (true)
         {
-            await Task.Delay(s_tick, _time, stopping);
+            await _time.DelayToTickAsync(s_tick, stopping);
             await TickAsync(stopping);
         }
     }

@@ -1,5 +1,6 @@
 using Holdfast.Observing;
 using Holdfast.Telemetry;
+using Holdfast.Threading;
 
 namespace Holdfast.Health;
 
@@ -38,9 +39,9 @@ internal sealed class StatusHistory
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using PeriodicTimer timer = new(HistorySample.Interval, _time);
-        while (await timer.WaitForNextTickAsync(stopping))
+        while (true)
         {
+            await _time.DelayToTickAsync(HistorySample.Interval, stopping);
             Sample();
         }
     }

@@ -145,7 +145,8 @@ internal sealed class StorageProbe
                 (checkedAt, checking) = (_time.GetTimestamp(), CheckAndJudgeAsync());
             }
 
-            await Task.Delay(isStarting ? s_startingTick : s_tick, _time, stopping).ConfigureAwait(Continuations.Quietly);
+            var pause = isStarting ? Task.Delay(s_startingTick, _time, stopping) : _time.DelayToTickAsync(s_tick, stopping);
+            await pause.ConfigureAwait(Continuations.Quietly);
         }
 
         await Task.WhenAll(checking, _idRead.Reading, (_poolRead ?? _idRead).Reading);

@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Records;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
+using Holdfast.Threading;
 
 namespace Holdfast.Users.History;
 
@@ -115,7 +116,7 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
         while (!stopping.IsCancellationRequested)
         {
             takesWrites = await TryWriteQueuedAsync(stopping);
-            await Task.Delay(takesWrites ? s_pause : s_pauseAfterFailure, time, stopping)
+            await time.DelayToTickAsync(takesWrites ? s_pause : s_pauseAfterFailure, stopping)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

@@ -3,6 +3,7 @@ using System.Net;
 using Holdfast.Configuration;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
+using Holdfast.Threading;
 
 namespace Holdfast.Hosting;
 
@@ -73,9 +74,9 @@ internal sealed class ServerHost : IAsyncDisposable
     /// <summary>Takes a step after each interval. A step that throws is logged and counted, and later steps still follow.</summary>
     public void Repeat(string name, TimeSpan interval, Func<CancellationToken, Task> step) => Run(name, async stopping =>
         {
-            using PeriodicTimer timer = new(interval, _time);
-            while (await timer.WaitForNextTickAsync(stopping))
+            while (true)
             {
+                await _time.DelayToTickAsync(interval, stopping);
                 await step(stopping);
             }
         });

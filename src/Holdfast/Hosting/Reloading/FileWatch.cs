@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Admin;
+using Holdfast.Threading;
 
 namespace Holdfast.Hosting.Reloading;
 
@@ -45,7 +46,7 @@ internal sealed class FileWatch(TimeProvider time)
     {
         while (true)
         {
-            await Task.Delay(s_interval, time, stopping);
+            await time.DelayToTickAsync(s_interval, stopping);
             if (_bySetting.Any(pair => !pair.Value.IsEmpty))
             {
                 await Task.Run(Poll, stopping).WaitAsync(stopping);
