@@ -31,12 +31,23 @@ public sealed class ReadThreadTests
             await filled.CompactAllAsync();
         }
 
-        await using var store = folder.Open();
+        // If the pool finishes a read before its caller awaits it, the caller cannot see that the read has left its thread.
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await using var store = folder.Open();
 
-        var reads = await Task.WhenAll(await OnOwnThreadAsync(() => keys.Select(key => ReadAsync(store, key)).ToList()));
+                var (started, ownFileReads) = await OnOwnThreadAsync(() =>
+                    (keys.Select(key => ReadAsync(store, key)).ToList(), FileReads.OfThisThread)
+                );
+                var reads = await Task.WhenAll(started);
 
-        Assert.All(reads, read => Assert.Equal(StoreStatus.Ok, read.Status));
-        Assert.Contains(reads, read => read.IsOnPool);
+                Assert.All(reads, read => Assert.Equal(StoreStatus.Ok, read.Status));
+                Assert.InRange(ownFileReads, 0, keys.Length - 1);
+                return reads.Any(read => read.IsOnPool);
+            },
+            "a read on the thread pool"
+        );
     }
 
     private static Task<T> OnOwnThreadAsync<T>(Func<T> work) =>
