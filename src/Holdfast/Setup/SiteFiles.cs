@@ -29,6 +29,7 @@ internal static class SiteFiles
         var own = KeepOwn(SiteSettings.FileName, "site/settings.yaml");
         var withFrameworks = frameworks is null ? own : SiteSettings.AddFrameworks(own, frameworks);
         var settings = SiteSettings.Join(withFrameworks, SiteTemplates.Fill("store/holdfast.yaml", values));
+        var links = AlertLinks.Parse(KeepOwn(AlertLinks.FileName, "site/links.txt"));
         if (withFrameworks != own)
         {
             folder.Write(SiteSettings.FileName, withFrameworks);
@@ -53,7 +54,7 @@ internal static class SiteFiles
 
         WriteIdentity("web/", secrets.CertificateOf(ProxyName, ProxyName, isMember: false));
         Fill("web", "web");
-        Fill("prometheus", "prometheus");
+        Fill("prometheus", "prometheus", links.ApplyTo);
         folder.Write("apply", SiteTemplates.Fill("site/apply", values));
         var written = WrittenVersions.Note(folder, hosts.Stores);
         foreach (var target in hosts.Stores.Concat(["web", "prometheus"]))
@@ -75,11 +76,12 @@ internal static class SiteFiles
             return folder.ReadWhole(name)!;
         }
 
-        void Fill(string kind, string target)
+        void Fill(string kind, string target, Func<string, string>? edit = null)
         {
             foreach (var name in SiteTemplates.List(kind).Except(["holdfast.yaml"]))
             {
-                folder.Write($"{target}/{name}", SiteTemplates.Fill($"{kind}/{name}", values));
+                var text = SiteTemplates.Fill($"{kind}/{name}", values);
+                folder.Write($"{target}/{name}", edit is null ? text : edit(text));
             }
         }
 

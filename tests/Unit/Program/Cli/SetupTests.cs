@@ -235,6 +235,35 @@ public sealed class SetupTests : IDisposable
         }
     }
 
+    [Fact]
+    public void The_alerts_link_to_the_addresses_of_the_operator_after_each_run()
+    {
+        Write();
+        File.WriteAllText(
+            _folder.Combine(AlertLinks.FileName),
+            "\uFEFF# ours\r\nmanual\thttps://wiki.test/holdfast/\r\n\r\ngrafana http://monitor:3000\r\n"
+        );
+        Write();
+
+        var rules = string.Concat(Write().Where(file => file.Key.Contains("/rules/", StringComparison.Ordinal)));
+
+        Assert.Contains("runbook_url: https://wiki.test/holdfast/fix/", rules, StringComparison.Ordinal);
+        Assert.Contains("dashboard: http://monitor:3000/d/", rules, StringComparison.Ordinal);
+        Assert.DoesNotContain(".example", rules, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("manual wiki.test")]
+    [InlineData("manual: https://wiki.test")]
+    [InlineData("grafana https://grafana.test/{{")]
+    [InlineData("grafana https://grafana.test/?orgId=1")]
+    public void A_wrong_link_is_refused_with_its_line(string line) =>
+        Assert.Contains(
+            "links.txt, line 2",
+            Assert.Throws<IOException>(() => AlertLinks.Parse($"# ours\n{line}")).Message,
+            StringComparison.Ordinal
+        );
+
     public void Dispose() => _folder.Dispose();
 
     private Dictionary<string, string> Write(int months = 0)
