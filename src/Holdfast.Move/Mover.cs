@@ -195,7 +195,11 @@ internal sealed class Mover : IAsyncDisposable
             return;
         }
 
-        if (move is not { Phase: MovePhase.Done, HasSource: true } && _moving.Route is not (ForwardingRoute or CopyingRoute))
+        // The copy may have ended since that read. The route follows the state, so look at the route first, and then at the state again.
+        if (
+            _moving.Route is not (ForwardingRoute or CopyingRoute)
+            && _record.Current is not { Phase: MovePhase.Done, HasSource: true }
+        )
         {
             throw new StoreFailedException(Health.Reason ?? MoveReport.NoMove);
         }
