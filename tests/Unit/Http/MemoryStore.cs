@@ -56,9 +56,9 @@ internal sealed class MemoryStore(TimeProvider time) : ISessionStore
         }
 
         Report(key);
-        if (Intercept is { } intercept && await intercept(cancellationToken) is { Status: not StoreStatus.Ok } answer)
+        if (Intercept is { } intercept && await intercept(cancellationToken) is { Status: not (StoreStatus.Ok or StoreStatus.OutOfSpace) } answer)
         {
-            return ReadResult.Unavailable(answer.Reason!); // a read cannot be out of space
+            return ReadResult.Unavailable(answer.Reason!); // a full store still answers reads
         }
 
         return TtlLeft(key) is { } left ? ReadResult.Found(new Lease(_entries[Name(key)].Value, left, FailsCopying)) : ReadResult.NotFound;
