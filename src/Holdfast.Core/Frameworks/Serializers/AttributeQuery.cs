@@ -15,97 +15,87 @@ internal sealed record AttributeQuery(string Name, string Value)
     /// <summary>This name also means the attribute in which the framework itself keeps the user.</summary>
     public const string User = "user";
 
-    /// <summary>References can form circles, so that a path fits in very many ways.</summary>
-    private const int MaxSteps = 1_000_000;
-
     /// <summary>Returns null unless the text has a name and a value.</summary>
     public static AttributeQuery? Parse(string text) =>
         text.Split('=', 2) is [[_, ..] name, [_, ..] value] ? new(name, value) : null;
 
     public Fit Judge(Item session, SessionFormat format)
     {
-        Walk walk = new();
-        var logins = (Name == User ? format.Logins : []).SelectMany(FindAll).ToList();
-        var byLogin = logins.Select(Judge).DefaultIfEmpty().Max();
-        var byName = FindAll(new(Name)).Select(Judge).DefaultIfEmpty().Max();
+        var logins = Name == User ? format.Logins : [];
+        ItemWalk walk = new(paths: (logins.Length + 1) * (format.Sections.Length + 1));
+        var (byLogin, hasLogin) = (Fit.No, false);
+        foreach (var login in logins)
+        {
+            var search = Search(login);
+            byLogin = Highest(byLogin, search.Fit);
+            hasLogin |= search.HasId && !login.IsOfOtherUsers;
+        }
 
         // If somebody else is logged in, the attribute may be an admin's filter, or the user as whom an admin acts.
-        var hasLogin = logins.Exists(login => login is { Attribute.IsOfOtherUsers: false, Ids.Count: > 0 });
-        var fit = new[] { byLogin, byName == Fit.Yes && hasLogin ? Fit.Unknown : byName }.Max();
-        return fit == Fit.No && walk.Steps > MaxSteps ? Fit.Unknown : fit;
+        var byName = Search(new(Name)).Fit;
+        var fit = Highest(byLogin, byName == Fit.Yes && hasLogin ? Fit.Unknown : byName);
+        return fit == Fit.No && walk.HasGivenUp ? Fit.Unknown : fit;
 
-        IEnumerable<Finding> FindAll(IdAttribute attribute) =>
-            from path in format.Sections.Select(section => $"{section}.{attribute.Name}").Append(attribute.Name)
-            from found in walk.Find(session, path)
-            select new Finding(attribute, found, FindIds(found, attribute, walk));
+        IdSearch Search(IdAttribute attribute)
+        {
+            IdSearch search = new(attribute, Value, walk);
+            foreach (var section in format.Sections)
+            {
+                walk.Find(session, $"{section}.{attribute.Name}", search.Judge);
+            }
+
+            walk.Find(session, attribute.Name, search.Judge);
+            return search;
+        }
     }
 
     public override string ToString() => "(attribute)";
 
-    private static List<Item> FindIds(Item found, IdAttribute attribute, Walk walk)
+    private static Fit Highest(Fit one, Fit other) => one > other ? one : other;
+
+    /// <summary>Compares the ids in each occurrence of an attribute with the wanted one. It keeps only the best answer.</summary>
+    private sealed class IdSearch(IdAttribute attribute, string wanted, ItemWalk walk)
     {
-        IEnumerable<Item> candidates =
-            found.Kind == ItemKind.Text
-                ? [found]
-                : attribute.IdPaths.DefaultIfEmpty("id").SelectMany(path => walk.Find(found, path));
-        return [.. candidates.Where(item => item.Kind == ItemKind.Text)];
-    }
+        private readonly string[] _idPaths = attribute.IdPaths is [] ? ["id"] : attribute.IdPaths;
+        private Action<Item>? _compare;
+        private int _ids;
 
-    private Fit Judge(Finding finding)
-    {
-        var (attribute, found, ids) = finding;
-        return ids.Exists(id => id.Text == Value) ? (attribute.IsOfOtherUsers ? Fit.Unknown : Fit.Yes)
-            : ids.Count > 0 || attribute.IsOfOtherUsers || found.Kind == ItemKind.Null ? Fit.No
-            : Fit.Unknown;
-    }
+        public Fit Fit { get; private set; }
 
-    /// <summary>An attribute of the session, and the ids in it.</summary>
-    private sealed record Finding(IdAttribute Attribute, Item Found, List<Item> Ids);
+        public bool HasId => _ids > 0;
 
-    private sealed class Walk
-    {
-        public int Steps { get; private set; }
-
-        /// <summary>Returns the items at the end of a path, and an opaque one for each part that may hide it.</summary>
-        public List<Item> Find(Item start, string path)
+        public void Judge(Item found)
         {
-            List<Item> found = [];
-            Stack<(Item Owner, string Path)> open = new([(start, path)]);
-            while (Steps <= MaxSteps && open.TryPop(out var next))
+            if (found.Kind == ItemKind.Text)
             {
-                var hasMember = false;
-                foreach (var (name, member) in next.Owner.Members)
-                {
-                    Steps++;
-                    var rest = RestAfter(name, next.Path);
-                    hasMember |= rest is not null;
-                    if (rest is "")
-                    {
-                        found.Add(member);
-                    }
-                    else if (rest is not null)
-                    {
-                        open.Push((member, rest));
-                    }
-                }
-
-                found.AddRange(!hasMember && next.Owner.Kind == ItemKind.Opaque ? [Item.Opaque()] : []);
+                Compare(found);
+                return;
             }
 
-            return found;
+            var idsBefore = _ids;
+            foreach (var path in _idPaths)
+            {
+                walk.Find(found, path, _compare ??= Compare);
+            }
+
+            if (_ids == idsBefore && !attribute.IsOfOtherUsers && found.Kind != ItemKind.Null)
+            {
+                Fit = Highest(Fit, Fit.Unknown);
+            }
         }
 
-        /// <summary>Returns null unless a path begins with a name. The name itself may have dots.</summary>
-        private static string? RestAfter(string name, string path)
+        private void Compare(Item id)
         {
-            var star = path.IndexOf('*', StringComparison.Ordinal);
-            var length =
-                star >= 0 && name.AsSpan().StartsWith(path.AsSpan(0, star)) ? star + 1
-                : path.StartsWith(name, StringComparison.Ordinal) ? name.Length
-                : -1;
-            return length == path.Length ? ""
-                : length > 0 && path[length] == '.' ? path[(length + 1)..]
-                : null;
+            if (id.Kind != ItemKind.Text)
+            {
+                return;
+            }
+
+            _ids++;
+            if (id.Text == wanted)
+            {
+                Fit = Highest(Fit, attribute.IsOfOtherUsers ? Fit.Unknown : Fit.Yes);
+            }
         }
     }
 }

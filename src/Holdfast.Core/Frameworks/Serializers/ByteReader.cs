@@ -3,15 +3,14 @@ using System.Numerics;
 
 namespace Holdfast.Frameworks.Serializers;
 
-/// <summary>Reads a stored value from its start, within limits. Each method throws a <see cref="FormatException"/> if it cannot.</summary>
-internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer = null)
+/// <summary>Reads a stored value from its start, within a budget. Each method throws a <see cref="FormatException"/> if it cannot.</summary>
+internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ReadBudget budget)
 {
-    // Visitors can influence what a session contains. These limits are far above a real session, and bound the stack and the memory.
-    private const int MaxDepth = 100;
-    private const int MaxItems = 200_000;
-    private const int MaxInflatedBytes = 8 << 20;
+    /// <param name="outer">The reader of the value that contains this one. Without it, the value gets its own budget.</param>
+    public ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer = null)
+        : this(bytes, outer?.Budget ?? new(bytes.Length)) { }
 
-    private readonly Budget _budget = outer?._budget ?? new();
+    public ReadBudget Budget => budget;
 
     public int Position { get; private set; }
 
@@ -19,13 +18,20 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer =
 
     public bool IsAtEnd => Position == bytes.Length;
 
-    public byte Byte() => Take(1).Span[0];
+    public byte Byte()
+    {
+        Require(!IsAtEnd);
+        return bytes.Span[Position++];
+    }
 
+    /// <summary>The budget pays for these bytes, so the caller may copy or decode them once.</summary>
     public ReadOnlyMemory<byte> Take(BigInteger count)
     {
         Require(count >= 0 && count <= bytes.Length - Position);
-        Position += (int)count;
-        return bytes[(Position - (int)count)..Position];
+        var taken = bytes.Slice(Position, (int)count);
+        Spend((long)taken.Length * ReadBudget.PerTakenByte);
+        Position += taken.Length;
+        return taken;
     }
 
     /// <summary>Also skips the <paramref name="end"/>.</summary>
@@ -49,36 +55,35 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer =
 
     public BigInteger LittleEndian(BigInteger size, bool isSigned = false) => new(Take(size).Span, !isSigned);
 
-    /// <summary>Counts one item against the limit.</summary>
-    public void CountItem() => Require(++_budget.Items <= MaxItems);
+    /// <summary>Counts one item against the budget.</summary>
+    public void CountItem() => Spend(ReadBudget.PerItem);
 
-    /// <summary>Reads an item that may contain others.</summary>
+    public void Spend(long price) => Require(budget.TrySpend(price));
+
+    /// <summary>Reads an item that may contain others. After an exception, <see cref="Serializer"/> restores the depth.</summary>
     public T Nested<T>(Func<T> read)
     {
-        CountItem();
-        try
-        {
-            Require(++_budget.Depth <= MaxDepth);
-            return read();
-        }
-        finally
-        {
-            _budget.Depth--;
-        }
+        Require(budget.TryEnter());
+        var item = read();
+        budget.Leave();
+        return item;
     }
 
-    /// <summary>Returns a reader for the rest, which zlib has compressed.</summary>
+    /// <summary>Returns a reader for the rest, which zlib has compressed. The budget pays for each buffer before it exists.</summary>
     public ByteReader Inflate()
     {
+        const int FirstBufferBytes = 4 << 10;
         using ZLibStream packed = new(new MemoryStream(Take(Rest.Length).ToArray()), CompressionMode.Decompress);
-        using MemoryStream plain = new();
-        var buffer = new byte[16 << 10];
+        byte[] plain = [];
+        var length = 0;
         try
         {
-            for (int read; (read = packed.Read(buffer)) > 0; )
+            while (length == plain.Length)
             {
-                plain.Write(buffer, 0, read);
-                Require(plain.Length <= MaxInflatedBytes);
+                var size = Math.Max(FirstBufferBytes, 2 * length);
+                Spend(size);
+                Array.Resize(ref plain, size);
+                length += packed.ReadAtLeast(plain.AsSpan(length), size - length, throwOnEndOfStream: false);
             }
         }
         catch (Exception damage) when (damage is InvalidDataException or IOException)
@@ -86,7 +91,7 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer =
             throw new FormatException();
         }
 
-        return new(plain.ToArray(), this);
+        return new(plain.AsMemory(0, length), this);
     }
 
     /// <summary>Looks up what a reference to an earlier item means.</summary>
@@ -103,13 +108,5 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer =
         {
             throw new FormatException();
         }
-    }
-
-    /// <summary>A value within a value shares these with the whole session.</summary>
-    private sealed class Budget
-    {
-        public int Items { get; set; }
-
-        public int Depth { get; set; }
     }
 }

@@ -30,7 +30,12 @@ internal sealed class GobItems(ByteReader reader)
 
     /// <summary>The first byte is a small number, or else the negated count of the bytes that follow.</summary>
     private static BigInteger ReadUnsigned(ByteReader from) =>
-        (sbyte)from.Byte() is var first && first >= 0 ? first : from.BigEndian(-first);
+        (sbyte)from.Byte() switch
+        {
+            >= 0 and var small => small,
+            >= -sizeof(ulong) and var negated => from.BigEndian(-negated),
+            _ => throw new FormatException(),
+        };
 
     private static BigInteger ReadSigned(ByteReader from) =>
         ReadUnsigned(from) is var bits && bits.IsEven ? bits >> 1 : ~(bits >> 1);
@@ -50,6 +55,7 @@ internal sealed class GobItems(ByteReader reader)
                 return;
             }
 
+            reader.CountItem();
             reader.Take(_messageEnd - reader.Position);
         }
     }
@@ -68,6 +74,7 @@ internal sealed class GobItems(ByteReader reader)
 
     private Item ReadInterface()
     {
+        reader.CountItem();
         var type = ReadText(reader).Text;
         if (type is "")
         {
@@ -75,7 +82,7 @@ internal sealed class GobItems(ByteReader reader)
         }
 
         SkipToValue();
-        ByteReader value = new(reader.Take(ReadUnsigned(reader)));
+        ByteReader value = new(reader.Take(ReadUnsigned(reader)), reader);
         value.TrySkip([0]);
         return type switch
         {

@@ -19,7 +19,10 @@ internal enum ItemKind
 }
 
 /// <summary>A part of a stored session, as plain data. No reader creates an object that a session names, or runs its code.</summary>
-/// <remarks>A reference to an earlier part is that same item, so items can form a circle.</remarks>
+/// <remarks>
+/// A reference to an earlier part is that same item, so items can form a circle, or a chain of any length. Many members can
+/// also share one long name or text. Code that walks items must therefore limit its steps, and copy no text for each member.
+/// </remarks>
 internal sealed class Item(ItemKind kind, string? text = null)
 {
     public ItemKind Kind { get; set; } = kind;

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Frameworks.Serializers;
 
-/// <summary>Reads JSON.</summary>
+/// <summary>Reads JSON token by token. A <see cref="JsonDocument"/> would index the whole value before the budget counts an item.</summary>
 internal static class JsonItems
 {
     public static Item? Read(ByteReader reader)
@@ -12,10 +12,12 @@ internal static class JsonItems
             return null;
         }
 
-        using var document = JsonDocument.Parse(reader.Take(reader.Rest.Length));
+        Utf8JsonReader json = new(reader.Take(reader.Rest.Length).Span);
         try
         {
-            return Read(document.RootElement, reader);
+            json.Read();
+            var item = Read(ref json, reader.Budget);
+            return json.Read() ? null : item;
         }
         catch (InvalidOperationException)
         {
@@ -23,26 +25,43 @@ internal static class JsonItems
         }
     }
 
-    private static Item Read(JsonElement element, ByteReader limits)
+    private static Item Read(ref Utf8JsonReader json, ReadBudget budget)
     {
-        limits.CountItem();
-        var collection = Item.Collection();
-        switch (element.ValueKind)
+        ByteReader.Require(budget.TryEnter());
+        var item = json.TokenType switch
         {
-            case JsonValueKind.Object:
-                collection.Members = [.. element.EnumerateObject().Select(member => (member.Name, Read(member.Value, limits)))];
-                return collection;
-            case JsonValueKind.Array:
-                element.EnumerateArray().ToList().ForEach(member => collection.Append(Read(member, limits)));
-                return collection;
-            case JsonValueKind.String:
-                return new(ItemKind.Text, element.GetString());
-            case JsonValueKind.Number:
-                return new(ItemKind.Text, element.GetRawText());
-            case JsonValueKind.Null or JsonValueKind.False:
-                return Item.Null();
-            default:
-                return Item.Opaque();
+            JsonTokenType.StartObject => ReadObject(ref json, budget),
+            JsonTokenType.StartArray => ReadArray(ref json, budget),
+            JsonTokenType.String => new(ItemKind.Text, json.GetString()),
+            JsonTokenType.Number => Item.Of(json.ValueSpan),
+            JsonTokenType.Null or JsonTokenType.False => Item.Null(),
+            _ => Item.Opaque(),
+        };
+        budget.Leave();
+        return item;
+    }
+
+    private static Item ReadObject(ref Utf8JsonReader json, ReadBudget budget)
+    {
+        var map = Item.Collection();
+        while (json.Read() && json.TokenType != JsonTokenType.EndObject)
+        {
+            var name = json.GetString()!;
+            json.Read();
+            map.Members.Add((name, Read(ref json, budget)));
         }
+
+        return map;
+    }
+
+    private static Item ReadArray(ref Utf8JsonReader json, ReadBudget budget)
+    {
+        var list = Item.Collection();
+        while (json.Read() && json.TokenType != JsonTokenType.EndArray)
+        {
+            list.Append(Read(ref json, budget));
+        }
+
+        return list;
     }
 }

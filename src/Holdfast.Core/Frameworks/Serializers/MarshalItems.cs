@@ -9,6 +9,9 @@ internal sealed class MarshalItems(ByteReader reader)
     private readonly List<Item> _symbols = [];
     private readonly List<Item> _objects = [];
 
+    /// <summary>The names of variables without their <c>@</c>. Many variables can link to one long symbol, which is cut only once.</summary>
+    private readonly Dictionary<Item, string> _variableNames = [];
+
     /// <summary>The bytes of the longest string so far. Rails 6.1 keeps a compressed session in a string.</summary>
     private ReadOnlyMemory<byte> _longestString;
 
@@ -48,7 +51,7 @@ internal sealed class MarshalItems(ByteReader reader)
             '0' or 'F' => Item.Null(),
             'T' => Item.Opaque(),
             'i' => Item.Of(ReadNumber()),
-            'l' => Keep(_objects, Item.Of((reader.Byte() == '-' ? -1 : 1) * reader.LittleEndian(2 * ReadNumber()))),
+            'l' => Keep(_objects, ReadBignum()),
             ':' => Keep(_symbols, ReadText()),
             ';' => ByteReader.At(_symbols, ReadNumber()),
             '@' => ByteReader.At(_objects, ReadNumber()),
@@ -101,8 +104,34 @@ internal sealed class MarshalItems(ByteReader reader)
             return item;
         }
 
-        ReadMembers(item).Members = item.Members.ConvertAll(member => (member.Name.TrimStart('@'), member.Value));
+        for (var count = ReadNumber(); count > 0; count--)
+        {
+            item.Members.Add((ReadVariableName(), ReadItem()));
+        }
+
         return item;
+    }
+
+    private string ReadVariableName()
+    {
+        var symbol = ReadItem();
+        if (!_variableNames.TryGetValue(symbol, out var name))
+        {
+            var text = symbol.Text ?? "";
+            reader.Spend(ReadBudget.PerItem + ((long)text.Length * sizeof(char)));
+            _variableNames[symbol] = name = text.TrimStart('@');
+        }
+
+        return name;
+    }
+
+    /// <summary>A number that is too long for an id is only skipped.</summary>
+    private Item ReadBignum()
+    {
+        const int MaxBytes = 32;
+        var sign = reader.Byte() == '-' ? -1 : 1;
+        var digits = reader.Take(2 * ReadNumber()).Span;
+        return digits.Length > MaxBytes ? Item.Opaque() : Item.Of(sign * new BigInteger(digits, isUnsigned: true));
     }
 
     private Item ReadRegexp()

@@ -9,7 +9,11 @@ internal sealed class PickleItems(ByteReader reader)
     private readonly Stack<int> _marks = [];
 
     /// <summary>A string that occurs twice is written once, and then fetched from here.</summary>
-    private readonly Dictionary<BigInteger, Item> _memo = [];
+    /// <remarks>The value chooses the indexes. In a dictionary, it could make them all collide.</remarks>
+    private readonly List<Item?> _memo = [];
+
+    /// <summary>The number of places in <see cref="_memo"/> that have an item.</summary>
+    private int _remembered;
 
     /// <summary>The names are those of Python's module <c>pickletools</c>.</summary>
     private enum Opcode : byte
@@ -118,10 +122,10 @@ internal sealed class PickleItems(ByteReader reader)
                 _marks.Push(_stack.Count);
                 break;
             case Opcode.Memoize:
-                _memo[_memo.Count] = Top;
+                Remember(_remembered);
                 break;
             case Opcode.BinPut or Opcode.LongBinPut:
-                _memo[reader.LittleEndian(opcode == Opcode.BinPut ? 1 : 4)] = Top;
+                Remember(reader.LittleEndian(opcode == Opcode.BinPut ? 1 : 4));
                 break;
             case Opcode.Append or Opcode.Appends or Opcode.AddItems:
                 (opcode == Opcode.Append ? Pop(1) : PopToMark()).ForEach(member => Top.Append(member));
@@ -152,13 +156,28 @@ internal sealed class PickleItems(ByteReader reader)
         return list;
     }
 
-    private Item Recall(BigInteger index) => _memo.GetValueOrDefault(index) ?? throw new FormatException();
+    /// <summary>Python numbers its memo without gaps, but an optimizer can leave some. The budget pays for each skipped place.</summary>
+    private void Remember(BigInteger index)
+    {
+        const int PricePerPlace = 32;
+        reader.Spend(PricePerPlace * Math.Max(0, (long)index - _memo.Count));
+        while (_memo.Count <= index)
+        {
+            _memo.Add(null);
+        }
+
+        _remembered += _memo[(int)index] is null ? 1 : 0;
+        _memo[(int)index] = Top;
+    }
+
+    private Item Recall(BigInteger index) => ByteReader.At(_memo, index) ?? throw new FormatException();
 
     private List<Item> PopToMark() => Pop(_marks.TryPop(out var mark) ? _stack.Count - mark : -1);
 
     private List<Item> Pop(int count)
     {
         ByteReader.Require(count >= 0 && count <= _stack.Count);
+        reader.CountItem();
         var popped = _stack[^count..];
         _stack.RemoveRange(_stack.Count - count, count);
         return popped;

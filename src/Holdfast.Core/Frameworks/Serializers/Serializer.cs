@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text.Json;
 
 namespace Holdfast.Frameworks.Serializers;
@@ -36,17 +37,28 @@ internal sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
             return reader.IsAtEnd ? null : inner?.Read(reader);
         });
 
-    /// <summary>Returns null unless all of the value has this format.</summary>
-    /// <param name="outer">The reader of the value that contains this one, or null.</param>
-    public Item? TryRead(ReadOnlyMemory<byte> value, ByteReader? outer = null)
+    /// <summary>Returns null unless all of the value has this format, and the budget suffices to read it.</summary>
+    /// <param name="outer">The reader of the value that contains this one. Without it, the value gets its own budget.</param>
+    public Item? TryRead(ReadOnlyMemory<byte> value, ByteReader? outer = null) =>
+        TryRead(value, outer?.Budget ?? new(value.Length));
+
+    /// <summary>Reads within the budget of a key, which its other fields and the other serializers share.</summary>
+    public Item? TryRead(ReadOnlyMemory<byte> value, ReadBudget budget)
     {
+        if (!budget.TrySpend(ReadBudget.PerItem))
+        {
+            return null;
+        }
+
+        var depth = budget.Depth;
         try
         {
-            ByteReader reader = new(value, outer);
+            ByteReader reader = new(value, budget);
             return Read(reader) is { } item && reader.IsAtEnd ? item : null;
         }
         catch (Exception other) when (other is FormatException or JsonException)
         {
+            budget.Unwind(depth);
             return null;
         }
     }
@@ -71,7 +83,8 @@ internal sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
             // The format does not say whether SetString or SetInt32 has written four bytes.
             if (value.Length == sizeof(int))
             {
-                session.Add(name, Item.Of(new ByteReader(value).BigEndian(sizeof(int), isSigned: true)));
+                reader.CountItem();
+                session.Add(name, Item.Of(BinaryPrimitives.ReadInt32BigEndian(value.Span)));
             }
         }
 

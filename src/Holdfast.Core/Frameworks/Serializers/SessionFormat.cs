@@ -32,27 +32,43 @@ internal sealed class SessionFormat(params Serializer[] serializers)
     /// <summary>Where the framework, or its usual library for logins, keeps the user. Empty if each application chooses.</summary>
     public IdAttribute[] Logins { get; init; } = [];
 
-    /// <summary>Returns an opaque item if no serializer can read the session.</summary>
+    /// <summary>Returns an opaque item if no serializer can read the session within the key's <see cref="ReadBudget"/>.</summary>
     public Item Read(ReadOnlyMemory<byte> value) =>
-        ReadPart(value) is { Kind: not (ItemKind.Text or ItemKind.Null) } item ? item : Item.Opaque();
+        ReadPart(value, new(value.Length)) is { Kind: not (ItemKind.Text or ItemKind.Null) } item ? item : Item.Opaque();
 
     /// <inheritdoc cref="Read(ReadOnlyMemory{byte})"/>
     public Item Read(IEnumerable<(ReadOnlyMemory<byte> Field, ReadOnlyMemory<byte> Value)> hash)
     {
-        var fields = hash.Select(pair => (Name: Encoding.UTF8.GetString(pair.Field.Span), pair.Value)).ToList();
         if (Field is not null)
         {
-            return Read(fields.Find(one => one.Name == Field).Value);
+            var wanted = Encoding.UTF8.GetBytes(Field);
+            return Read(hash.FirstOrDefault(pair => pair.Field.Span.SequenceEqual(wanted)).Value);
         }
 
+        ReadBudget budget = new(storedBytes: 0);
+        var prefix = Encoding.UTF8.GetBytes(FieldPrefix ?? "");
         var session = HasPlainFields || FieldPrefix is not null ? Item.Collection() : Item.Opaque();
-        foreach (var (name, value) in fields.Where(one => one.Name.StartsWith(FieldPrefix ?? "", StringComparison.Ordinal)))
+        List<(int Index, ReadOnlyMemory<byte> Value)> values = [];
+        foreach (var (field, value) in hash.Where(pair => pair.Field.Span.StartsWith(prefix)))
         {
-            session.Members.Add(
-                FieldPrefix is null
-                    ? (name, ReadPlainField(value))
-                    : (name[FieldPrefix.Length..], value.IsEmpty ? Item.Null() : ReadPart(value))
-            );
+            budget.AddStoredBytes((long)field.Length + value.Length);
+            if (!budget.TrySpend((2 * ReadBudget.PerItem) + ((long)field.Length * ReadBudget.PerTakenByte)))
+            {
+                return Item.Opaque();
+            }
+
+            values.Add((values.Count, value));
+            session.Members.Add((Encoding.UTF8.GetString(field.Span[prefix.Length..]), Item.Opaque()));
+        }
+
+        // The small values come first, so that a huge cart cannot spend the budget before the user's id is read.
+        foreach (var (index, value) in values.OrderBy(one => one.Value.Length).TakeWhile(_ => !budget.IsSpent))
+        {
+            var member =
+                FieldPrefix is null ? ReadPlainField(value, budget)
+                : value.IsEmpty ? Item.Null()
+                : ReadPart(value, budget);
+            session.Members[index] = (session.Members[index].Name, member);
         }
 
         // Such a hash can also hold a whole session in one field, in a format that is unknown here.
@@ -63,9 +79,23 @@ internal sealed class SessionFormat(params Serializer[] serializers)
         return session;
     }
 
-    private static Item ReadPlainField(ReadOnlyMemory<byte> value) =>
-        value.Span is [(byte)'{', ..] || value.Span.ContainsAnyInRange((byte)0, (byte)8) ? Item.Opaque() : Item.Of(value.Span);
+    private static Item ReadPlainField(ReadOnlyMemory<byte> value, ReadBudget budget) =>
+        value.Span is [(byte)'{', ..]
+        || value.Span.ContainsAnyInRange((byte)0, (byte)8)
+        || !budget.TrySpend((long)value.Length * ReadBudget.PerTakenByte)
+            ? Item.Opaque()
+            : Item.Of(value.Span);
 
-    private Item ReadPart(ReadOnlyMemory<byte> value) =>
-        serializers.Select(serializer => serializer.TryRead(value)).FirstOrDefault(item => item is not null) ?? Item.Opaque();
+    private Item ReadPart(ReadOnlyMemory<byte> value, ReadBudget budget)
+    {
+        foreach (var serializer in serializers)
+        {
+            if (serializer.TryRead(value, budget) is { } item)
+            {
+                return item;
+            }
+        }
+
+        return Item.Opaque();
+    }
 }
