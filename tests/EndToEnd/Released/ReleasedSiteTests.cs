@@ -15,7 +15,7 @@ using Site = Holdfast.Acceptance.AspNetCore.Site;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>The logins, sessions and receipts of a site on 0.6.0 stay valid, and its logouts hold. <c>Stores/README.md</c> lists them.</summary>
+/// <summary>The logins, sessions and receipts of a site on 0.6.0 or 0.7.0 stay valid, and its logouts hold. <c>Stores/README.md</c> lists them.</summary>
 public sealed class ReleasedSiteTests
 {
     private const string Files = "site-of-0.6.0";
@@ -61,8 +61,19 @@ public sealed class ReleasedSiteTests
         await AssertSiteAsync(server, known);
     }
 
-    private static Dictionary<string, string> ReadNames(string file) =>
-        File.ReadLines(StoreFiles.PathOf(Files, file))
+    [Fact]
+    public async Task The_embedded_store_has_the_logins_and_sessions_of_the_newer_package()
+    {
+        const string Newer = "site-of-0.7.0";
+        using TemporaryFolder folder = new();
+        StoreFiles.Copy($"{Newer}/data", folder.Combine("data"));
+
+        await using var server = await Moves.StartEmbeddedAsync(folder, from: null, s_listingKey, HoldfastProcess.LongDeadline);
+        await AssertSiteAsync(server, ReadNames("embedded.txt", Newer), Newer);
+    }
+
+    private static Dictionary<string, string> ReadNames(string file, string files = Files) =>
+        File.ReadLines(StoreFiles.PathOf(files, file))
             .Select(line => line.Split(' '))
             .ToDictionary(words => words[0], words => words[1]);
 
@@ -79,11 +90,11 @@ public sealed class ReleasedSiteTests
         Assert.Equal(":42\r\n", Encoding.ASCII.GetString(Assert.Single(receipt.Replies).Span));
     }
 
-    private static async Task AssertSiteAsync(HoldfastProcess server, Dictionary<string, string> cookies)
+    private static async Task AssertSiteAsync(HoldfastProcess server, Dictionary<string, string> cookies, string files = Files)
     {
         var address = server.Redis!.Authority;
         await using Site site = new(applicationName: "shop");
-        StoreFiles.Copy($"{Files}/keys", site.KeyRingFolder);
+        StoreFiles.Copy($"{files}/keys", site.KeyRingFolder);
         await site.StartAsync(services => services.AddHoldfastLogins(address).AddHoldfastSession(address));
 
         await AssertLoginsAsync(site, cookies);

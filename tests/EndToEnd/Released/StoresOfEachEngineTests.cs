@@ -26,12 +26,21 @@ public sealed class StoresOfEachEngineTests
     [InlineData("0.4.0", "format-4-backup", "$-1")]
     [InlineData("0.5.0", "format-7-data", "$15 only in the log")]
     [InlineData("0.5.0", "format-6-backup", "$-1")]
+    [InlineData("0.7.0", "data-of-0.7.0", "$15 only in the log")]
+    [InlineData("0.7.0", "backup-of-0.7.0", "$-1")]
     public async Task The_embedded_store_has_every_entry(string release, string files, string afterBackup)
     {
         using TemporaryFolder folder = new();
         string data = folder.Combine("data");
-        bool isBackup = files.EndsWith("backup", StringComparison.Ordinal);
+        bool isBackup = files.Contains("backup", StringComparison.Ordinal);
         await StoreFiles.InstallAsync(files, data);
+
+        // The store of 0.7.0 has its own secret for listing. A backup lacks that file, so the operator copies it.
+        (string, string)[] listing = release == "0.7.0" ? [] : [s_listingKey];
+        if (release == "0.7.0" && isBackup)
+        {
+            File.Copy(StoreFiles.PathOf("data-of-0.7.0", "LISTING"), Path.Combine(data, "LISTING"));
+        }
 
         EmbeddedStoreOptions options = new() { Path = data, MinFreeBytes = 0 };
         ShiftedClock clock = new(WrittenBy(release));
@@ -42,7 +51,7 @@ public sealed class StoresOfEachEngineTests
 
         await using HoldfastProcess server = await HoldfastProcess.StartAsync(
             data,
-            environment: [s_redis, s_listingKey, s_databases, HoldfastProcess.LongDeadline]
+            environment: [s_redis, .. listing, s_databases, HoldfastProcess.LongDeadline]
         );
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
         Assert.Equal(afterBackup, await AskAsync(redis, "GETDEL after-backup"));
@@ -67,6 +76,7 @@ public sealed class StoresOfEachEngineTests
     [InlineData("0.3.0", "postgres-format-1")]
     [InlineData("0.4.0", "postgres-of-0.4.0")]
     [InlineData("0.5.0", "postgres-of-0.5.0")]
+    [InlineData("0.7.0", "postgres-of-0.7.0")]
     public async Task A_dump_of_PostgreSQL_has_every_entry(string release, string files)
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
@@ -129,7 +139,8 @@ public sealed class StoresOfEachEngineTests
             {
                 "0.3.0" => 1_798_284_294,
                 "0.4.0" => 1_798_677_721,
-                _ => 1_798_832_541,
+                "0.5.0" => 1_798_832_541,
+                _ => 1_799_437_107,
             }
         );
 
@@ -179,6 +190,35 @@ public sealed class StoresOfEachEngineTests
         {
             await AssertTombstoneAsync(store, RecordFamilies.Tombstone.KeyOf("deleted"u8), writtenMs);
             await AssertTombstoneAsync(store, Tombstones.KeyOfFlush(17), writtenMs);
+        }
+        else if (release == "0.7.0")
+        {
+            await AssertTombstoneAsync(store, RecordFamilies.Tombstone.KeyOf("deleted"u8), writtenMs);
+            await AssertTombstoneAsync(store, Tombstones.KeyOfFlush(2), writtenMs);
+            await AssertSlackAsync(store, writtenMs);
+        }
+    }
+
+    /// <summary>Each key was written for ten hours. The stamp in its nonce says whether its expiry includes slack.</summary>
+    private static async Task AssertSlackAsync(IEntryStore store, long writtenMs)
+    {
+        const int TtlSeconds = 36_000;
+        foreach (
+            var (name, slack) in new[]
+            {
+                ("exact", SlackState.None),
+                ("granted", SlackState.Granted),
+                ("barred", SlackState.Barred),
+            }
+        )
+        {
+            var key = EntryCalls.Key($"slack:{name}");
+            var entry = Assert.NotNull(await store.Read(key));
+            var lateSeconds = ((entry.EndsAtMs - writtenMs) / 1000) - TtlSeconds;
+
+            Assert.Equal((name, slack), (await store.Text(key), entry.Slack));
+            Assert.InRange(lateSeconds, slack == SlackState.None ? 0 : 1_790, slack == SlackState.None ? 15 : 3_615);
+            Assert.Equal(slack != SlackState.Barred, entry.TtlSeconds == TtlSeconds);
         }
     }
 
