@@ -51,22 +51,24 @@ internal sealed class KeyListing(
         long bytes = 0;
         long expired = 0;
         double share = 1;
-        (long sinceMs, long nowMs) = (tally.CountedUntilMs(database), time.GetUtcNow().ToUnixTimeMilliseconds());
+        (long nowMs, long afterMs, long untilMs) = (time.GetUtcNow().ToUnixTimeMilliseconds(), 0, 0);
         KeyRange range = new(database);
-        WriteResult result = Read(snapshot => snapshot.Walk(range, 0, Visit));
-        if (result.Status == StoreStatus.Ok)
-        {
-            tally.AddCounted(database, (long)(expired / share), nowMs);
-        }
-
+        WriteResult result = Read(BeginCount, snapshot => snapshot.Walk(range, 0, Visit));
+        tally.EndCount(result.Status == StoreStatus.Ok ? (long)(expired / share) : null);
         return new KeyCount(result, (long)(keys / share), (long)(expiring / share)) { Bytes = (long)(bytes / share) };
+
+        StoreSnapshot BeginCount(RocksDatabase files)
+        {
+            (StoreSnapshot snapshot, afterMs, untilMs) = tally.BeginCount(database, nowMs, () => recent.TakeSnapshot(files));
+            return snapshot;
+        }
 
         bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
         {
             EntryState state = EntryState.Of(entry, renewals);
             if (!state.IsLive(nowMs))
             {
-                expired += state.EndsAtMs > sinceMs ? 1 : 0;
+                expired += state.EndsAtMs > afterMs && state.EndsAtMs <= untilMs ? 1 : 0;
                 return true;
             }
 
@@ -111,7 +113,9 @@ internal sealed class KeyListing(
         }
     }
 
-    public WriteResult Read(Action<StoreSnapshot> read)
+    public WriteResult Read(Action<StoreSnapshot> read) => Read(recent.TakeSnapshot, read);
+
+    private WriteResult Read(Func<RocksDatabase, StoreSnapshot> takeSnapshot, Action<StoreSnapshot> read)
     {
         using RocksDatabase? database = current.TryAcquire();
         if (database is null)
@@ -121,7 +125,7 @@ internal sealed class KeyListing(
 
         try
         {
-            using StoreSnapshot snapshot = recent.TakeSnapshot(database);
+            using StoreSnapshot snapshot = takeSnapshot(database);
             read(snapshot);
             return WriteResult.Ok;
         }

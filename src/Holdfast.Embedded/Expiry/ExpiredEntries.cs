@@ -81,13 +81,23 @@ internal sealed class ExpiredEntries(
     private async Task<WriteResult> DeleteAsync(SessionKey key, ExpiredEntry entry)
     {
         Change[] delete = [new(ChangeKind.Delete, key, Condition.Absent)];
-        WriteResult result = await store.CommitAsync(delete, CancellationToken.None).ConfigureAwait(false);
-        if (result.Status == StoreStatus.Ok && Databases.DatabaseOf(key.Utf8.Span) is { } database)
+        if (Databases.DatabaseOf(key.Utf8.Span) is not { } database)
         {
-            tally.AddRemoved(database, entry.AtMs);
+            return await store.CommitAsync(delete, CancellationToken.None).ConfigureAwait(false);
         }
 
-        return result;
+        bool isRemoved = false;
+        tally.BeginRemoval(database, entry.AtMs);
+        try
+        {
+            WriteResult result = await store.CommitAsync(delete, CancellationToken.None).ConfigureAwait(false);
+            isRemoved = result.Status == StoreStatus.Ok;
+            return result;
+        }
+        finally
+        {
+            tally.EndRemoval(database, entry.AtMs, isRemoved);
+        }
     }
 
     /// <summary>Runs on the thread pool, because it may need the disk.</summary>
