@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Proxying;
 
-/// <summary>Instances and proxies of released versions beside those of this build, as during an upgrade.</summary>
+/// <summary>Instances and proxies of the last release beside those of this build, as during an upgrade.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
@@ -17,13 +17,10 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         Waits.Longest,
     ];
 
-    [Theory]
-    [InlineData("0.4.0", 1)]
-    [InlineData("0.5.0", 0)]
-    [InlineData("0.6.0", 0)]
-    public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused(string version, int warnings)
+    [Fact]
+    public async Task Each_proxy_serves_from_an_instance_of_the_other_release_and_nothing_is_refused()
     {
-        var released = ReleasedProgram.Find(version);
+        var released = ReleasedProgram.Find();
         using TemporaryFolder folder = new();
         var (url, _) = await postgres.NewSchemaAsync();
 
@@ -48,10 +45,7 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
             Assert.Equal([":0", "+OK", ":1"], await page.PipelineAsync("DBSIZE", "SET s again", "EXISTS s"));
         }
 
-        Assert.Equal(warnings, (await proxyToBoth.ReadStatusAsync()).Warnings.Count);
-        Assert.All((await proxyToBoth.ReadStatusAsync()).Warnings, warning =>
-            Assert.Contains("Upgrade all instances", warning, StringComparison.Ordinal)
-        );
+        Assert.Empty((await proxyToBoth.ReadStatusAsync()).Warnings);
         Assert.DoesNotMatch(
             "(?i)\"level\":\"error\"",
             oldInstance.Output + oldInstance.Error + oldProxy.Output + oldProxy.Error + newProxy.Output
@@ -66,23 +60,22 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_collection_gets_pages_only_without_an_old_instance_and_can_go_back()
+    public async Task Each_release_reads_and_changes_the_pages_of_the_other_and_a_collection_can_be_packed_again()
     {
         using TemporaryFolder folder = new();
         var (url, _) = await postgres.NewSchemaAsync();
         await using var current = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout);
         await using var client = await RedisSocket.ConnectAsync(current.Redis!);
-        await Eventually.TrueAsync(() => CreateAsync("paged"), "pages");
-
-        await using var old = StartReleased(ReleasedProgram.Find("0.4.0"), url, folder);
+        await using var old = StartReleased(ReleasedProgram.Find(), url, folder);
         await old.ServingAsync();
         await using var oldClient = await RedisSocket.ConnectAsync(old.Redis!);
-        await Eventually.TrueAsync(async () => !await CreateAsync("packed"), "one entry");
 
-        Assert.Equal([":1000"], await oldClient.PipelineAsync("SCARD packed"));
-        foreach (var command in (string[])["SCARD paged", "SADD paged new", "GET paged"])
+        foreach (var (first, second) in new[] { (oldClient, client), (client, oldClient) })
         {
-            Assert.StartsWith("-LOADING", await oldClient.AskAsync(command.Split(' ')));
+            await Eventually.TrueAsync(() => CreateAsync(first), "pages");
+
+            Assert.Equal([":1000", ":1"], await second.PipelineAsync("SCARD paged", "SADD paged new"));
+            Assert.Equal([":1001", ":1"], await first.PipelineAsync("SCARD paged", "SISMEMBER paged new"));
         }
 
         await using var back = await HoldfastProcess.StartOnPostgresAsync(
@@ -92,15 +85,18 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         );
         await using var backClient = await RedisSocket.ConnectAsync(back.Redis!);
         await backClient.PipelineAsync("MULTI", "COPY paged copy", "COPY copy paged REPLACE", "DEL copy", "EXEC");
-        Assert.Equal([":1000"], await oldClient.PipelineAsync("SCARD paged"));
+        Assert.Equal([":1001"], await oldClient.PipelineAsync("SCARD paged"));
+        Assert.False(await HasPagesAsync(oldClient));
 
         // Returns whether the new set lies in pages.
-        async Task<bool> CreateAsync(string key)
+        static async Task<bool> CreateAsync(RedisSocket writer)
         {
-            await client.AskAsync("DEL", key);
-            await client.AskAsync(["SADD", key, .. Enumerable.Range(0, 1000).Select(number => $"{number:D36}")]);
-            return await client.TellAsync($"SSCAN {key} 0") is not ['0', ..];
+            await writer.AskAsync("DEL", "paged");
+            await writer.AskAsync(["SADD", "paged", .. Enumerable.Range(0, 1000).Select(number => $"{number:D36}")]);
+            return await HasPagesAsync(writer);
         }
+
+        static async Task<bool> HasPagesAsync(RedisSocket reader) => await reader.TellAsync("SSCAN paged 0") is not ['0', ..];
     }
 
     [Fact]
@@ -109,7 +105,7 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         var slack = ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m");
         using TemporaryFolder folder = new();
         var (url, _) = await postgres.NewSchemaAsync();
-        await using var old = StartReleased(ReleasedProgram.Find("0.6.0"), url, folder, slack);
+        await using var old = StartReleased(ReleasedProgram.Find(), url, folder, slack);
         await old.ServingAsync();
         await using var current = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout, slack);
 

@@ -2,16 +2,16 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>The way from paged collections in the embedded store back to the program of 0.4.0, as docs/operate/upgrading.md describes it.</summary>
+/// <summary>The way from paged collections in the embedded store back to the last release, as docs/operate/upgrading.md describes it.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class GoingBackTests
 {
     private static readonly (string, string) s_redis = ("HOLDFAST__REDIS__LISTEN_PORT", "0");
 
     [Fact]
-    public async Task The_old_program_refuses_pages_and_restores_the_backup_of_packed_collections()
+    public async Task The_old_program_restores_the_backups_of_paged_and_of_packed_collections()
     {
-        var released = ReleasedProgram.Find("0.4.0");
+        var released = ReleasedProgram.Find();
         using TemporaryFolder folder = new();
         await using (var paging = await HoldfastProcess.StartAsync(folder.Combine("data"), environment: s_redis))
         {
@@ -19,8 +19,6 @@ public sealed class GoingBackTests
             await BackUpAsync(paging, folder.Combine("paged"));
         }
 
-        await AssertRefusedAsync(StartOld("data", "serve"), "the store has format 7");
-        await AssertRefusedAsync(StartOld("refused", "restore", "paged"), "that this version can read");
         await using (
             var packing = await HoldfastProcess.StartAsync(
                 folder.Combine("data"),
@@ -33,23 +31,27 @@ public sealed class GoingBackTests
             await BackUpAsync(packing, folder.Combine("packed"));
         }
 
-        await using var restore = StartOld("old", "restore", "packed");
-        Assert.Equal(0, await restore.ExitAsync());
-        await using var old = StartOld("old", "serve");
-        await old.ServingAsync();
-        await using var client = await RedisSocket.ConnectAsync(old.Redis!);
-        Assert.Equal(
-            [":4", ":5001", ":1", ":5001", ":1", ":4321", ":4321"],
-            await client.PipelineAsync(
-                "DBSIZE",
-                "HLEN h",
-                "HEXISTS h 4321",
-                "SCARD s",
-                "SISMEMBER s 4321",
-                "LPOS l 4321",
-                "ZRANK z 4321"
-            )
-        );
+        foreach (var (backup, format, count) in new[] { ("paged", 6, ":5000"), ("packed", 4, ":5001") })
+        {
+            Assert.Equal($"holdfast backup, format {format}", File.ReadLines(folder.Combine($"{backup}/BACKUP")).First());
+            await using var restore = StartOld($"from-{backup}", "restore", backup);
+            Assert.Equal(0, await restore.ExitAsync());
+            await using var old = StartOld($"from-{backup}", "serve");
+            await old.ServingAsync();
+            await using var client = await RedisSocket.ConnectAsync(old.Redis!);
+            Assert.Equal(
+                [":4", count, ":1", count, ":1", ":4321", ":4321"],
+                await client.PipelineAsync(
+                    "DBSIZE",
+                    "HLEN h",
+                    "HEXISTS h 4321",
+                    "SCARD s",
+                    "SISMEMBER s 4321",
+                    "LPOS l 4321",
+                    "ZRANK z 4321"
+                )
+            );
+        }
 
         Testing.HoldfastProcess StartOld(string data, params string[] arguments) =>
             Testing.HoldfastProcess.StartLine(
@@ -62,15 +64,6 @@ public sealed class GoingBackTests
                 ("HOLDFAST__ADMIN__SOCKET", "admin.sock"),
                 ("HOLDFAST__STORAGE__EMBEDDED__PATH", folder.Combine(data))
             );
-    }
-
-    private static async Task AssertRefusedAsync(Testing.HoldfastProcess old, string reason)
-    {
-        await using (old)
-        {
-            Assert.NotEqual(0, await old.ExitAsync());
-            Assert.Contains(reason, old.Output + old.Error, StringComparison.Ordinal);
-        }
     }
 
     private static async Task AddAsync(HoldfastProcess server, IEnumerable<int> numbers)

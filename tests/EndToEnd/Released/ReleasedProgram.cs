@@ -2,16 +2,17 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Released;
 
-/// <summary>The programs of released versions, which <c>tests/install --long</c> builds.</summary>
+/// <summary>The program of the last release, which <c>tests/install --long</c> builds. This build must run beside it, and beside no older one.</summary>
 internal static class ReleasedProgram
 {
+    private const string Version = "0.7.0";
     private const string Variable = "HOLDFAST_TEST_RELEASES";
 
     /// <summary>Skips the test if the program is missing.</summary>
-    public static string Find(string version)
+    public static string Find()
     {
-        var program = Path.Combine(Environment.GetEnvironmentVariable(Variable) ?? "", version, "holdfast");
-        Assert.SkipUnless(File.Exists(program), $"{Variable} names no folder with {version}/holdfast");
+        var program = Path.Combine(Environment.GetEnvironmentVariable(Variable) ?? "", Version, "holdfast");
+        Assert.SkipUnless(File.Exists(program), $"{Variable} names no folder with {Version}/holdfast");
         return program;
     }
 }

@@ -17,12 +17,10 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData("0.5.0")]
-    [InlineData("0.6.0")]
-    public async Task The_embedded_store_and_its_backups_open_in_both_releases(string version)
+    [Fact]
+    public async Task The_embedded_store_and_its_backups_open_in_both_releases()
     {
-        var old = ReleasedProgram.Find(version);
+        var old = ReleasedProgram.Find();
         await UpgradeAndGoBackAsync(old, "storage: {embedded: {path: data}}", backsUp: true);
 
         WriteConfiguration("storage: {embedded: {path: restored}}");
@@ -30,12 +28,10 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
         await ServeAsync(old, AssertAllChangesAsync);
     }
 
-    [Theory]
-    [InlineData("0.5.0")]
-    [InlineData("0.6.0")]
-    public async Task PostgreSQL_opens_in_both_releases(string version)
+    [Fact]
+    public async Task PostgreSQL_opens_in_both_releases()
     {
-        var old = ReleasedProgram.Find(version);
+        var old = ReleasedProgram.Find();
         var (url, _) = await postgres.NewSchemaAsync();
 
         await UpgradeAndGoBackAsync(old, $"postgres: {{url: '{url}', timeout: 30s}}", backsUp: false);

@@ -5,7 +5,7 @@ namespace Holdfast.Acceptance.GameDay.Machines;
 /// <summary>Holdfast's package, as <c>ops/package</c> builds it. Each build takes minutes, so a run has only one.</summary>
 internal static class DebianPackage
 {
-    private const string ReleasedCommit = "30669239";
+    private const string ReleasedCommit = "680287e0";
 
     private static string? s_current;
 
@@ -15,10 +15,10 @@ internal static class DebianPackage
             ? given
             : await BuildAsync("current", "rm -rf \"$1\"; ops/package \"$1\"");
 
-    /// <summary>That of 0.6.0, which is kept for later runs.</summary>
+    /// <summary>That of 0.7.0, which is kept for later runs.</summary>
     public static Task<string> ReleasedAsync() =>
         BuildAsync(
-            "0.6.0",
+            "0.7.0",
             $"""
             [ ! -d "$1" ] || exit 0
             source=$(mktemp -d)

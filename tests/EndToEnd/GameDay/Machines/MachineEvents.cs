@@ -34,7 +34,7 @@ internal static class MachineEvents
                 BeforeLoss("web-added", "a web server is added, and the alerts start", OperatorTasks.AddWebServerAsync),
                 BeforeLoss("upgrade", "Holdfast is upgraded on all machines", OperatorTasks.UpgradeAsync),
                 BeforeLoss("debian", "Debian's packages are upgraded on all machines", OperatorTasks.UpgradeDebianAsync),
-                BeforeLoss("from-0.6", "a site of 0.6.0 on Debian 12 is upgraded", OperatorTasks.UpgradeAsync) with
+                BeforeLoss("from-0.7", "a site of 0.7.0 on Debian 12 is upgraded", OperatorTasks.UpgradeAsync) with
                 {
                     CreateStore = () => new ShippedSite { Debian = 12, IsReleased = true },
                 },

@@ -86,10 +86,7 @@ internal static class OperatorTasks
         }
 
         await site.RunAsync(steps[1]);
-        if (!site.IsReleased)
-        {
-            await site.Rack.UntilAsync(Rack.Web, "holdfast status --proxy --json | grep -q 'still runs the earlier one'");
-        }
+        await site.Rack.UntilAsync(Rack.Web, "holdfast status --proxy --json | grep -q 'still runs the earlier one'");
     }
 
     /// <summary>The machines get the versions that they have. Their records call those older, so the real scripts of an upgrade run.</summary>

@@ -30,7 +30,7 @@ internal sealed class ShippedSite : IRackStore
 
     public int Debian { get; init; } = 13;
 
-    /// <summary>True for the package and the steps of 0.6.0.</summary>
+    /// <summary>True for the package of 0.7.0.</summary>
     public bool IsReleased { get; init; }
 
     /// <summary>What the operator does before the files are installed.</summary>
@@ -56,7 +56,7 @@ internal sealed class ShippedSite : IRackStore
                 .Replace(" --framework django", IsReleased ? "" : $" --framework {Framework.AllNames}", StringComparison.Ordinal)
         );
         await (Prepare?.Invoke(this) ?? Task.CompletedTask);
-        await (IsReleased ? InstallReleasedFilesAsync() : RunAsync($"{s_install[2]}\n{s_install[4]}"));
+        await RunAsync($"{s_install[2]}\n{s_install[4]}");
         Redis = new($"redis://:{await RunAsync("cat holdfast-setup/secrets/redis-password")}@{Rack.WebAddress}:6379");
         await UntilHealthyAsync();
     }
@@ -100,15 +100,4 @@ internal sealed class ShippedSite : IRackStore
         );
 
     public ValueTask DisposeAsync() => Rack.DisposeAsync();
-
-    /// <summary>That version cannot start without a home, which Debian's recommended <c>libnss-systemd</c> would give it.</summary>
-    private async Task InstallReleasedFilesAsync()
-    {
-        foreach (var store in Stores)
-        {
-            await Rack.RunAsync(store, $"echo HOME=/ >/etc/holdfast/environment; sh holdfast-setup/{store}/install");
-        }
-
-        await Rack.RunAsync(Rack.Web, "echo HOME=/ >>/etc/holdfast/proxy-environment; sh holdfast-setup/web/install");
-    }
 }
