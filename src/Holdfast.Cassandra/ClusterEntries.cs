@@ -67,8 +67,8 @@ internal sealed class ClusterEntries(
             ?? await SetAtAsync(put.Key, put.Value, ttl, timestamp, cancellationToken).ConfigureAwait(false);
     }
 
-    protected override ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken) =>
-        DeleteAsync(key, fence, earlier: null, cancellationToken);
+    protected override ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken) =>
+        DeleteAsync(delete.Key, delete.Fences?[0], delete.Lead, earlier: null, cancellationToken);
 
     protected override ConditionalWrites BeginConditional(Fence? fence)
     {
@@ -88,6 +88,7 @@ internal sealed class ClusterEntries(
     private async ValueTask<WriteResult> DeleteAsync(
         SessionKey key,
         Fence? fence,
+        TimeSpan lead,
         long? earlier,
         CancellationToken cancellationToken
     )
@@ -102,18 +103,20 @@ internal sealed class ClusterEntries(
             return Fence.Late;
         }
 
+        // Nobody reads the timestamp of a delete, so one in the future pushes no clock ahead.
+        long winsUntil = long.CreateSaturating((Int128)timestamp + (long)lead.TotalMicroseconds);
         ValueTask<CqlResult> delete = deleteFallback is not null
-            ? deleteFallback.ExecuteAsync(values, timestamp, began, cancellationToken)
+            ? deleteFallback.ExecuteAsync(values, winsUntil, began, cancellationToken)
             : Cluster.ExecuteAsync(
                 statements.Delete,
                 values,
-                timestamp,
+                winsUntil,
                 deadline - Time.GetElapsedTime(began),
                 cancellationToken
             );
         return CassandraSessionStore
             .ToWriteResult(await delete.ConfigureAwait(false), cancellationToken)
-            .InDoubt(later => DeleteAsync(key, fence, isAfterWrite ? timestamp : null, later));
+            .InDoubt(later => DeleteAsync(key, fence, lead, isAfterWrite ? timestamp : null, later));
     }
 
     /// <summary>

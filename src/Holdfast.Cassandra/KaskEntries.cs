@@ -49,7 +49,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
 
     protected abstract ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken);
 
-    protected abstract ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken);
+    protected abstract ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken);
 
     /// <summary>Returns the way for one read and the write that depends on it.</summary>
     protected abstract ConditionalWrites BeginConditional(Fence? fence);
@@ -73,7 +73,7 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
                 .SetIfPresentAsync(key, change.Value, ttl, cancellationToken),
             (ChangeKind.Put, _) => SetAsync(change, ttl, cancellationToken),
             (ChangeKind.Delete, Condition.Present) => DeleteIfPresentAsync(change, cancellationToken),
-            (ChangeKind.Delete, _) => DeleteAsync(key, fence, cancellationToken),
+            (ChangeKind.Delete, _) => DeleteAsync(change, cancellationToken),
             (ChangeKind.Renew, Condition.Present) => BeginConditional(fence).TouchAsync(key, ttl, cancellationToken),
             (ChangeKind.Renew, _) => BeginConditional(fence)
                 .RenewAsync(key, ((CassandraSessionValue)change.Basis.Value).Rows, ttl, cancellationToken),
@@ -84,8 +84,6 @@ internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider ti
     private async ValueTask<WriteResult> DeleteIfPresentAsync(Change delete, CancellationToken cancellationToken)
     {
         WriteResult found = await this.CheckAsync(delete, cancellationToken).ConfigureAwait(false);
-        return found.Status == StoreStatus.Ok
-            ? await DeleteAsync(delete.Key, delete.Fences?[0], cancellationToken).ConfigureAwait(false)
-            : found;
+        return found.Status == StoreStatus.Ok ? await DeleteAsync(delete, cancellationToken).ConfigureAwait(false) : found;
     }
 }

@@ -21,9 +21,9 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
 
     protected override ConditionalWrites BeginConditional(Fence? fence) => new(_cluster, statements, fence, ExecuteAsync);
 
-    protected override async ValueTask<WriteResult> DeleteAsync(SessionKey key, Fence? fence, CancellationToken cancellationToken)
+    protected override async ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken)
     {
-        SessionValues values = new(key);
+        SessionValues values = new(delete.Key);
         long timestamp = _cluster.NextTimestamp();
         CqlResult result = await ExecuteAsync(statements.Delete, values, timestamp, cancellationToken).ConfigureAwait(false);
         if (Store.DeleteReach is { } reach && reach.NeedsFallback(result))

@@ -185,7 +185,7 @@ internal static class ConfigurationRules
             yield return (["sessions.frameworks"], $"no client can use that database: give a number below redis.databases ({options.Redis.DatabaseCount})");
         }
 
-        foreach (var error in options.FinalLogout.Check(hasFrameworks: options.SessionKeys.Frameworks.Count > 0))
+        foreach (var error in options.FinalLogout.Check())
         {
             yield return error;
         }

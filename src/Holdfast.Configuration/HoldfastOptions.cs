@@ -61,7 +61,10 @@ internal sealed class HoldfastOptions
 
     public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null || Users is { Anonymous: null };
 
-    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys);
+    public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys)
+    {
+        StoreBytes = Storage.Engine == StorageEngine.Embedded ? Storage.Embedded.MaxBytes : 0,
+    };
 
     public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null)
     {

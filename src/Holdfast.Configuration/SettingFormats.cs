@@ -114,6 +114,17 @@ internal static class SettingFormat
             || text.ToLowerInvariant() is "false" or "no" or "off" or "0",
         value => value ? "true" : "false");
 
+    /// <summary>For a setting whose default is neither true nor false.</summary>
+    public static SettingFormat<bool?> OptionalBoolean() => new(
+        Boolean().Description,
+        (entry, out value) =>
+        {
+            var problem = Boolean().Read(entry, out var given);
+            value = given;
+            return problem;
+        },
+        value => value is { } given ? Boolean().Format(given) : null);
+
     /// <summary>Permissions in octal, as <c>chmod</c> takes them.</summary>
     public static SettingFormat<UnixFileMode> FileMode() => Scalar<UnixFileMode>(
         "three octal digits, such as 660",

@@ -272,29 +272,20 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
 
     private void CheckFlushes(OldHabits habits)
     {
-        if (!options.Redis.AllowsFlush)
+        if (habits.HasFlushes && options.Redis.AllowsFlush is not true)
         {
-            if (habits.HasFlushes)
-            {
-                report.Notes.Add(
-                    "A client has flushed the old store. Holdfast will refuse that, because redis.allow_flush is false."
-                );
-            }
+            report.Notes.Add(
+                options.Redis.AllowsFlush is false
+                    ? "A client has flushed the old store. Holdfast will refuse that, because redis.allow_flush is false."
+                    : "A client has flushed the old store. Holdfast will refuse that for a database with live sessions, "
+                        + "so give the application's cache a database of its own."
+            );
         }
-        else if (habits.Setup.DisabledFlushes is [_, ..] disabled)
+        else if (options.Redis.AllowsFlush is true && habits.Setup.DisabledFlushes is [_, ..] disabled)
         {
-            var finding = $"The old store has turned off {string.Join(" and ", disabled)}, but Holdfast would allow flushes.";
-            if (habits.HasFlushes)
-            {
-                report.Notes.Add(
-                    $"{finding} A client has flushed all the same. Unless your application needs that, set redis.allow_flush to false."
-                );
-            }
-            else
-            {
-                report.Notes.Add($"{finding} Set redis.allow_flush to false.");
-                Propose("redis.allow_flush", "false", "refuses FLUSHDB and FLUSHALL");
-            }
+            report.Notes.Add(
+                $"The old store has turned off {string.Join(" and ", disabled)}, but redis.allow_flush lets clients flush sessions. Remove that setting."
+            );
         }
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -115,6 +116,8 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
             EntryKind = entry.Content!.Kind,
             Value = new(entry.Content.Bytes),
             EndsAtMs = entry.EndsAtMs,
+            IsSession =
+                SessionRecognizer.Default.Recognize(key, ValueView.Of(entry.Content.Kind, entry.Content.Bytes)) is not null,
         };
 
     private async ValueTask SettleAsync(SessionKey key)

@@ -36,7 +36,8 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
         FROM (SELECT key, ends_at_ms, octet_length(key) + octet_length(entry) AS bytes {LiveRows}) live
         """;
 
-    private const string ListSql = $"SELECT key, ends_at_ms, {HeaderSql} {LiveRows}";
+    /// <summary>The 12 bytes behind the header are the nonce, whose stamp tells a session.</summary>
+    private const string ListSql = $"SELECT key, ends_at_ms, substring(entry FOR length({HeaderSql}) + 12) {LiveRows}";
 
     private const string ExportSql = $"SELECT key, ends_at_ms, entry {LiveRows}";
 

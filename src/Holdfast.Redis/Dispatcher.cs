@@ -61,7 +61,6 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 server.Sessions.Users.NoteServed(client.Address);
             }
 
-            NotePage(command, reply);
             if (reply.Kind == ReplyKind.Integer)
             {
                 NoteLogins(command, reply.Number);
@@ -200,21 +199,6 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
                 isProxied
             );
             server.Sessions.Users.NoteTrouble(call.NamedKeys(), trouble);
-        }
-    }
-
-    /// <summary>What a page has read decides whether a final logout may drop its save.</summary>
-    private void NotePage(Call call, in Reply reply)
-    {
-        var logouts = server.Sessions.Tombstones.Final;
-        switch (logouts.NeedsReads ? (call.Command?.Name, reply.Kind) : default)
-        {
-            case ("EXISTS", ReplyKind.Integer):
-                logouts.NoteCheck(call.Client.Notes, call.Key);
-                break;
-            case ("GET", ReplyKind.String or ReplyKind.Null):
-                logouts.NoteRead(call.Client.Notes, call.Key, reply.Bytes.Span, isMissing: reply.Kind == ReplyKind.Null);
-                break;
         }
     }
 

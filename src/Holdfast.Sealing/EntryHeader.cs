@@ -30,6 +30,9 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <summary>It is a part of the <see cref="TtlStamp"/>.</summary>
     public SlackState Slack { get; init; }
 
+    /// <inheritdoc cref="Slack"/>
+    public bool IsSession { get; init; }
+
     public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
 
     /// <summary>The size of this header, with the sealed id.</summary>
@@ -85,6 +88,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
             {
                 TtlSeconds = TtlSecondsIn(entry),
                 Slack = TtlStamp.ReadSlack(entry.Slice(Bytes, Cipher.NonceBytes)),
+                IsSession = TtlStamp.ShowsSession(entry.Slice(Bytes, Cipher.NonceBytes)),
             };
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;

@@ -126,6 +126,7 @@ internal readonly ref struct EntrySeal
         {
             TtlSeconds = old.TtlSeconds,
             Slack = old.Slack,
+            IsSession = old.IsSession,
         };
         byte[] named = new byte[EntryBytes(length, header)];
         Span<byte> text = named.AsSpan(header.Bytes + NonceBytes, length);
@@ -138,7 +139,10 @@ internal readonly ref struct EntrySeal
         if (keepsWriteId)
         {
             entry.Slice(old.Bytes, NonceBytes).CopyTo(nonce);
-            RandomNumberGenerator.Fill(nonce[sizeof(long)..]);
+            do
+            {
+                RandomNumberGenerator.Fill(nonce[sizeof(long)..]);
+            } while (TtlStamp.ShowsSession(nonce));
         }
 
         EncryptInPlace(header, named);
@@ -170,7 +174,7 @@ internal readonly ref struct EntrySeal
 
         Span<byte> nonce = entry.Slice(header.Bytes, NonceBytes);
         Nonces.Draw(nonce);
-        TtlStamp.Write(header.TtlSeconds, nonce, header.Slack);
+        TtlStamp.Write(header.TtlSeconds, nonce, header.Slack, header.IsSession);
         return nonce;
     }
 }

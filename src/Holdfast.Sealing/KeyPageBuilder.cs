@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Sessions;
 
 namespace Holdfast.Sealing;
@@ -8,14 +9,16 @@ namespace Holdfast.Sealing;
 internal sealed class KeyPageBuilder(IdSeal? ids, int count)
 {
     private readonly List<(SessionKey Key, EntryKind Kind)> _keys = [];
+    private readonly List<ulong> _hashes = [];
     private List<SessionKey>? _ofPrevious;
     private List<UnlistedEntry>? _withoutTtl;
+    private bool _hasSession;
     private int _unlisted;
     private long _last;
     private long _next;
 
     /// <summary>Returns false if the entry belongs to the next page.</summary>
-    /// <param name="entry">At least its header.</param>
+    /// <param name="entry">At least its header and its nonce.</param>
     public bool TryAdd(long position, ReadOnlySpan<byte> storedKey, long endsAtMs, ReadOnlySpan<byte> entry)
     {
         // A page ends between two positions, because the next one starts at a position.
@@ -27,6 +30,11 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
 
         _last = position;
         bool isRead = EntryHeader.TryRead(entry, out EntryHeader header);
+        _hashes.Add(BinaryPrimitives.ReadUInt64BigEndian(storedKey[^EntrySeal.NameBytes..]));
+
+        // The random nonce of an old entry can look like a stamp. Such an entry is still here only if it never expires.
+        _hasSession |=
+            isRead && header.WithStampOf(entry) is { IsSession: true } stamp && (endsAtMs != 0 || stamp.TtlSeconds == 0);
         if (
             isRead
             && ids is not null
@@ -53,5 +61,11 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
     }
 
     public KeyPage ToPage(WriteResult result) =>
-        new(result, _keys, _next, _unlisted) { OfPreviousSecret = _ofPrevious, UnlistedWithoutTtl = _withoutTtl };
+        new(result, _keys, _next, _unlisted)
+        {
+            OfPreviousSecret = _ofPrevious,
+            UnlistedWithoutTtl = _withoutTtl,
+            Hashes = _hashes,
+            HasSession = _hasSession,
+        };
 }

@@ -51,6 +51,12 @@ public readonly record struct KeyPage(
     /// <summary>The unlisted entries that never expire; null for none.</summary>
     internal IReadOnlyList<UnlistedEntry>? UnlistedWithoutTtl { get; init; }
 
+    /// <summary>The first eight bytes of each entry's <see cref="SealedEntry.Name"/>, ascending. Null for a store that does not seal.</summary>
+    internal IReadOnlyList<ulong>? Hashes { get; init; }
+
+    /// <summary>Whether one of the entries was written with <see cref="Change.IsSession"/>.</summary>
+    internal bool HasSession { get; init; }
+
     /// <summary>The keys that only the previous secret lists; null for none.</summary>
     internal IReadOnlyList<SessionKey>? OfPreviousSecret { get; init; }
 }

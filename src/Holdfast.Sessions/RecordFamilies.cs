@@ -16,9 +16,16 @@ internal static class RecordFamilies
     /// <summary>The last logout of a key. That of a flush is readable.</summary>
     public static RecordFamily Tombstone { get; } = Add("ended/", "Tombstones", "5 minutes", NeedsSecret);
 
-    /// <summary>Drops all writes of a key.</summary>
+    /// <summary>Drops the late saves of a session.</summary>
     public static RecordFamily FinalTombstone { get; } =
         Add("logout/", "Tombstones", "sessions.final_logout", NeedsSecret, reserve: true);
+
+    /// <summary>A page with the hashes of the keys that <c>sessions end-all</c> has removed.</summary>
+    public static RecordFamily EndedKeys { get; } = Add("ended-keys/", "EndedList", "sessions.final_logout", Readable);
+
+    /// <summary>Leads to those pages.</summary>
+    public static RecordFamily EndedKeysIndex { get; } =
+        Add("ended-lists", "EndedLists", "sessions.final_logout", Readable, reserve: true);
 
     /// <summary>Stops the writes of a link that its proxy has given up.</summary>
     public static RecordFamily Fence { get; } = Add("fence/", "ProxyCommands", "30 days", NeedsSecret, reserve: true);

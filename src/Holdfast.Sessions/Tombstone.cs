@@ -25,9 +25,9 @@ internal enum TombstoneKind : byte
 /// <summary>The entry that a logout leaves in the store (docs/internals/design/transactions.md).</summary>
 /// <remarks>
 /// It is stored as a byte for its kind, and eight big-endian bytes for each of its numbers. A final tombstone has a key of its own,
-/// because 0.4.0 takes any entry there for final.
+/// and lacks the third number. One of version 0.7 or older has no numbers.
 /// </remarks>
-/// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock. A final tombstone has no time.</param>
+/// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock.</param>
 /// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
 /// <param name="Connection">The id of the connection that has sent the logout; 0 for unknown. Version 0.5 ignores it.</param>
 internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0, long Connection = 0)
@@ -37,6 +37,13 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
 
     /// <summary>As long as a page usually may take. Meanwhile, an application that reuses the session id cannot log that browser in.</summary>
     public const long OperatorLeadMs = TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>For a final tombstone: when the next session was first saved under the same id; 0 if none was.</summary>
+    public long ReusedAtMs
+    {
+        get => ReplacedAtMs;
+        init => ReplacedAtMs = value;
+    }
 
     public static bool IsKey(in SessionKey key) => RecordFamilies.Tombstone.Contains(key);
 
@@ -48,7 +55,8 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
 
     public ReadOnlySequence<byte> Encode()
     {
-        ReadOnlySpan<long> numbers = Kind == TombstoneKind.Final ? [] : [ArrivedAtMs, ReplacedAtMs, Connection];
+        ReadOnlySpan<long> numbers =
+            Kind == TombstoneKind.Final ? [ArrivedAtMs, ReusedAtMs] : [ArrivedAtMs, ReplacedAtMs, Connection];
         byte[] value = new byte[OffsetOf(numbers.Length)];
         value[0] = (byte)Kind;
         for (int index = 0; index < numbers.Length; index++)

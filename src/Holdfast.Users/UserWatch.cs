@@ -7,6 +7,7 @@ using Holdfast.Sessions;
 using Holdfast.Threading;
 using Holdfast.Users.History;
 using Holdfast.Users.Losses;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 
 namespace Holdfast.Users;
@@ -27,6 +28,10 @@ internal sealed class UserWatch : IUserObserver
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
     private readonly LossAlarm _alarm;
+    private readonly SessionKinds _kinds;
+    private readonly ApplicationReports _reports;
+    private volatile List<SessionKeys> _keys = [];
+    private volatile bool _hasStoppedSave;
     private long _begunLogins;
     private long _endedLogins;
     private long _ticks;
@@ -50,7 +55,8 @@ internal sealed class UserWatch : IUserObserver
         Flushes = new(History, store, logger, options.Redis.DatabaseCount);
         (Applications, _misses, _inquiry) = (new(History, store), new(History, Flushes), new(store, History, Flushes));
         seed ??= BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        Sample = new(seed.Value, new(options.SessionKeys), store.State.IsJustRestored ? store.NowMs : null);
+        (_kinds, _reports) = (new(options, store), new(areLogoutsFinal: options.FinalLogout.Time > TimeSpan.Zero));
+        Sample = new(seed.Value, _kinds, store.State.IsJustRestored ? store.NowMs : null);
         UserMetrics.Register(meters, this);
     }
 
@@ -70,25 +76,36 @@ internal sealed class UserWatch : IUserObserver
             IsEstimate = Sample.Weight > 1,
             Loss = _alarm.Current,
             Suspicion = _alarm.Suspicion,
-            SessionKeys = Sample.Keys,
+            SessionKeys = _keys,
             Flushes = Flushes.Report(),
         };
 
     /// <summary>How the keys of sessions begin, as the settings say or the sample shows.</summary>
     public IEnumerable<string> PrefixesIn(int database) =>
-        Sample
-            .Keys.Where(keys => keys.Database == database)
+        _keys
+            .Where(keys => keys.Database == database)
             .Select(keys => keys.Pattern[..^1])
             .Union(Options.SessionKeys.PrefixesIn(database));
 
     public void NoteUse(in SessionKey key, in KeyUse use, IRequester client, long nowMs)
     {
+        if (use.IsStoppedSave && _kinds.Recognize(key, use.Value) is { } kind)
+        {
+            _reports.NoteStoppedSave(key, kind);
+            _hasStoppedSave = true;
+        }
+
         Sample.Note(key, use, client, nowMs);
         for (var miss = 0; miss < use.Misses; miss++)
         {
             _misses.Note(key, use.Expired, nowMs);
         }
     }
+
+    public IEnumerable<SessionKey> SessionsIn(int database) =>
+        from session in Sample.Sessions
+        where session.IsLive && session.Shape.Database == database && session.Kind != KeyKind.OnlyWatched
+        select session.Key;
 
     public void NoteTrouble(IEnumerable<SessionKey> keys, Trouble trouble)
     {
@@ -163,6 +180,12 @@ internal sealed class UserWatch : IUserObserver
         if (judges)
         {
             Judge(_store.NowMs);
+        }
+
+        if (judges || _hasStoppedSave)
+        {
+            _hasStoppedSave = false;
+            _keys = _reports.List(Sample.Sessions, Sample.Weight, _store.NowMs);
         }
     }
 

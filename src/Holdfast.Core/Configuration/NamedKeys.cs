@@ -1,14 +1,12 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Frameworks;
 using Holdfast.Sessions;
 
 namespace Holdfast.Configuration;
 
-/// <summary>Tells whether the operator has named a key as a session. Nothing here allocates for a key.</summary>
+/// <summary>Tells whether <c>sessions.key_prefixes</c> and <c>sessions.key_databases</c> have a key. Nothing here allocates for a key.</summary>
 internal sealed class NamedKeys(SessionKeyOptions options)
 {
-    private readonly NamedFramework[] _frameworks = [.. options.Frameworks];
     private readonly byte[][] _prefixes = [.. options.Prefixes.Select(Encoding.UTF8.GetBytes)];
     private readonly HashSet<int> _databases =
     [
@@ -17,8 +15,6 @@ internal sealed class NamedKeys(SessionKeyOptions options)
 
     /// <summary>Whether <c>sessions.key_prefixes</c> or <c>sessions.key_databases</c> is set.</summary>
     public bool HasLists => _prefixes.Length + _databases.Count > 0;
-
-    public Framework? FindFramework(in SessionKey key) => NamedFramework.Find(_frameworks, key);
 
     public bool IsListed(in SessionKey key)
     {

@@ -46,7 +46,8 @@ internal sealed class RedisOptions
 
     public int DatabaseCount = Databases.Count;
 
-    public bool AllowsFlush = true;
+    /// <summary>Whether clients may flush a database; null for only those without a live session. The operator always may.</summary>
+    public bool? AllowsFlush;
 
     /// <summary>Not a setting: the name that a <c>redis.conf</c> gives a command, by its own name in capitals. Empty turns it off.</summary>
     public Dictionary<string, string> RenamedCommands = [];

@@ -2,12 +2,12 @@ using Holdfast.Frameworks;
 
 namespace Holdfast.Configuration;
 
-/// <summary>Which keys are sessions. With three empty lists, Holdfast goes by their form.</summary>
+/// <summary>The keys that the operator names as sessions, besides those that Holdfast recognizes.</summary>
 internal sealed class SessionKeyOptions
 {
     public IReadOnlyList<NamedFramework> Frameworks = [];
 
-    /// <summary>Further keys. If only this list or only the next one is empty, it allows all.</summary>
+    /// <summary>Further keys, only for the alarm and the search. If only this list or only the next one is empty, it allows all.</summary>
     public IReadOnlyList<string> Prefixes = [];
 
     /// <summary>Each is the number of a database.</summary>

@@ -1,3 +1,5 @@
+using Holdfast.Frameworks;
+
 namespace Holdfast.Configuration;
 
 /// <summary>The sections of the configuration that decide what happens to a session.</summary>
@@ -8,4 +10,10 @@ internal sealed record SessionServiceOptions(
     FinalLogoutOptions FinalLogout,
     TimeSpan History,
     SessionKeyOptions SessionKeys
-);
+)
+{
+    /// <summary><c>storage.embedded.max_bytes</c>; 0 for a store without a bound.</summary>
+    public long StoreBytes { get; init; }
+
+    public SessionRecognizer Recognizer { get; } = new(FrameworkTable.Recognized, SessionKeys.Frameworks, FinalLogout.Prefixes);
+}

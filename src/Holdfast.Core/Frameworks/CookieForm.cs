@@ -65,7 +65,7 @@ internal sealed partial record CookieForm(string Description, Func<string, strin
     [GeneratedRegex(@"^(?<id>[\w,-]+)$")]
     private static partial Regex PlainId();
 
-    [GeneratedRegex(@"^(s:(?<id>[^.]+)\.\S+|(?<id>[\w-]{24,})\.[\w+/-]{27,43})$", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^(s:(?<id>[^.]+)\.\S+|(?<id>[\w-]{24,})\.[\w+/-]{27,43}=?)$", RegexOptions.ExplicitCapture)]
     private static partial Regex SignedId();
 
     [GeneratedRegex("(?<id>[A-Z2-7]{52})$")]

@@ -12,9 +12,6 @@ internal enum IdReuse
     /// <summary>It saves a guest's session under the old id, but each login draws a new one.</summary>
     ForGuests,
 
-    /// <summary>It keeps the id, unless a setting makes it ask with <c>EXISTS</c> before each read.</summary>
-    UnlessChecked,
-
     /// <summary>It keeps the id, also for the next login.</summary>
     Always,
 }
@@ -45,6 +42,20 @@ internal sealed class Framework(string name, string title)
 
     public required IdForm Id { get; init; }
 
+    /// <summary>The ids with which its default keys belong to no other program. Null if only a value can tell its sessions.</summary>
+    public IdForm? UnmistakableId { get; init; }
+
+    /// <summary>Whether other frameworks store their sessions under its default keys too. A value's marks then decide.</summary>
+    public bool LendsKeys { get; init; }
+
+    public MarkTest Marks { get; init; } = ValueMarks.None;
+
+    /// <summary>Whether each of its sessions has the <see cref="Marks"/>, unless the site encrypts or compresses them.</summary>
+    public bool MarksEverySession { get; init; }
+
+    /// <summary>The types as which it stores a session.</summary>
+    public ValueShape Shape { get; init; } = ValueShape.Text;
+
     /// <summary>Whether its cache has the same prefix, so that only the id tells a session.</summary>
     public bool SharesPrefix { get; init; }
 
@@ -57,8 +68,8 @@ internal sealed class Framework(string name, string title)
     /// <summary>What the key of a session's lock has before and after the id; null if it takes no locks.</summary>
     public (string BeforeId, string AfterId)? Lock { get; init; }
 
-    /// <summary>The text between the prefix and the id of a timer: a key whose expiry announces a session's timeout. Null without timers.</summary>
-    public string? BeforeIdOfTimer { get; init; }
+    /// <summary>The form of a timer: a key whose expiry announces a session's timeout. Null without timers.</summary>
+    public KeyForm? TimerKey { get; init; }
 
     public required string CookieName { get; init; }
 
@@ -69,6 +80,9 @@ internal sealed class Framework(string name, string title)
     public required string? DeletedBy { get; init; }
 
     public required IdReuse Reuse { get; init; }
+
+    /// <summary>Whether a page reads and saves its session over one connection, which serves no other page meanwhile.</summary>
+    public bool HasConnectionPerPage { get; init; }
 
     /// <summary>What else the site needs for its logouts to be final; null if nothing. It follows "logouts are final only".</summary>
     public string? NeedsForFinalLogouts { get; init; }
@@ -84,17 +98,45 @@ internal sealed class Framework(string name, string title)
     public required SessionFormat Format { get; init; }
 
     /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
-    public bool AllowsFinalLogouts => DeletedBy is not null && Reuse != IdReuse.Always;
-
-    /// <summary>The advice in the status for a site that has these keys, and has not named the framework.</summary>
-    public string Suggestion =>
-        field ??=
-            $"These are the keys of {title}. Name it with --framework {name}, or with 'sessions.frameworks: [{name}]'"
-            + (AllowsFinalLogouts ? ", to make its logouts final." : ".");
+    public bool AllowsFinalLogouts => DeletedBy is not null && (Reuse != IdReuse.Always || HasConnectionPerPage);
 
     private KeyForm? UnderOwnPrefix => AfterOwnPrefix is "" ? null : field ??= KeyForm.AfterName("", AfterOwnPrefix);
 
     public bool HasDefaultKey(ReadOnlySpan<byte> key) => HasKeyOf(Keys, key);
+
+    public bool HasUnmistakableKey(ReadOnlySpan<byte> key)
+    {
+        foreach (var form in UnmistakableId is null ? [] : Keys)
+        {
+            if (form.Matches(key, UnmistakableId!))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a value without marks can still be its session. A plain value that lacks them belongs to the site's cache.</summary>
+    public bool MayHaveWritten(in ValueView value) =>
+        (Shape & value.Shape) != 0 && !(MarksEverySession && (value.Fields is not null || value.Bytes is [(byte)'{', ..]));
+
+    /// <summary>Whether the expiry of a key tells this framework that a session has timed out.</summary>
+    public bool IsTimer(ReadOnlySpan<byte> key) => TimerKey?.Matches(key, Id) is true;
+
+    /// <summary>Returns what stands before the id in the key of a session. In doubt it returns less, so it has no part of the id.</summary>
+    public ReadOnlySpan<byte> PrefixIn(ReadOnlySpan<byte> key)
+    {
+        foreach (var form in Keys)
+        {
+            if (form.Matches(key, Id))
+            {
+                return key[..form.LengthIn(key, Id)];
+            }
+        }
+
+        return Id.MinLength == Id.MaxLength && Id.Ends(key) ? key[..^Id.MinLength] : KeyNames.BeforeIdCharacters(key);
+    }
 
     /// <summary>Whether a key has one of these forms, with an id of this framework.</summary>
     public bool HasKeyOf(KeyForm[] forms, ReadOnlySpan<byte> key)

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Frameworks.Serializers;
 using static Holdfast.Frameworks.IdForm;
 using static Holdfast.Frameworks.KeyForm;
@@ -8,17 +9,100 @@ namespace Holdfast.Frameworks;
 /// <remarks>The tests hold the rows against recordings of the real frameworks, and against the manual.</remarks>
 internal static class FrameworkTable
 {
-    private static readonly IdForm s_guid = new(Hex + "-", 36) { Test = static id => Guid.TryParse(id, out _) };
+    private static readonly IdForm s_idOfNode = new(Base64Url + "+/=", 20, 256);
+    private static readonly IdForm s_idOfPython = new(Base64Url, 43);
+    private static readonly IdForm s_smallLetters = new(Digits + Small, 32);
     private static readonly IdForm s_idOfPhp = new(Digits + Small + Capitals + ",-", 22, 256);
     private static readonly IdForm s_sha256 = new(Hex, 64);
 
+    private static readonly IdAttribute[] s_loginsOfDevise =
+    [
+        new("warden.user.user.key", "0.0"),
+        new("warden.user.*", "0.0") { IsOfOtherUsers = true },
+    ];
+
+    /// <summary>The first row whose key or marks fit a session gets it. So a framework stands before the one that it builds on.</summary>
     private static readonly Framework[] s_rows =
     [
+        new("fastify", "Fastify")
+        {
+            Keys = [Exactly("sess:")],
+            Id = s_idOfNode,
+            Marks = ValueMarks.Fastify,
+            MarksEverySession = true,
+            CookieName = "sessionId",
+            Cookie = CookieForm.Signed,
+            DeletedBy = "session.destroy()",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.Save,
+            Format = new(Serializer.Json) { Logins = [new("passport")] },
+        },
+        new("express", "Express")
+        {
+            Keys = [Exactly("sess:")],
+            Id = s_idOfNode,
+            UnmistakableId = new(Base64Url, 32) { Test = HasCapital },
+            LendsKeys = true,
+            Marks = ValueMarks.Express,
+            MarksEverySession = true,
+            CookieName = "connect.sid",
+            Cookie = CookieForm.Signed,
+            DeletedBy = "session.destroy() or Passport's logout()",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.Expire,
+            Format = new(Serializer.Json) { Logins = [new("passport.user")] },
+        },
+        new("better-auth", "Better Auth")
+        {
+            Keys = [Exactly("better-auth:")],
+            Id = new(Digits + Small + Capitals, 32),
+            Marks = ValueMarks.BetterAuth,
+            MarksEverySession = true,
+            SharesPrefix = true,
+            CookieName = "better-auth.session_token",
+            Cookie = CookieForm.Signed,
+            DeletedBy = "signOut() or revokeSession()",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.None,
+            MayDropCookie = true,
+            Format = new(Serializer.Json) { Logins = [new("session.userId")] },
+        },
+        new("authjs", "Auth.js")
+        {
+            Keys = [AfterName("", "user:session:")],
+            Id = IdForm.Guid,
+            Marks = ValueMarks.AuthJs,
+            MarksEverySession = true,
+            SharesPrefix = true,
+            AfterOwnPrefix = ":user:session:",
+            CookieName = "authjs.session-token",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "signOut()",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.None,
+            Format = new(Serializer.Json) { Logins = [new("userId")] },
+        },
+        new("koa", "Koa")
+        {
+            Keys = [Exactly("koa:sess:")],
+            Id = s_idOfNode,
+            UnmistakableId = s_idOfNode,
+            Marks = ValueMarks.Koa,
+            MarksEverySession = true,
+            CookieName = "koa.sess",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "ctx.session = null",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.None,
+            Format = new(Serializer.Json) { Logins = [new("passport.user")] },
+        },
         new("aspnetcore", "ASP.NET Core")
         {
             Keys = [Exactly("")],
-            Id = s_guid,
+            Id = IdForm.Guid,
             SharesPrefix = true,
+            Marks = ValueMarks.AspNetCore,
+            MarksEverySession = true,
             CookieName = ".AspNetCore.Session",
             Cookie = CookieForm.Encrypted(
                 start: "CfDJ8",
@@ -34,7 +118,9 @@ internal static class FrameworkTable
         new("django", "Django")
         {
             Keys = [AfterName(":1", ":django.contrib.sessions.cache")],
-            Id = new(Digits + Small, 32),
+            Id = s_smallLetters,
+            UnmistakableId = s_smallLetters,
+            Marks = ValueMarks.Django,
             AfterOwnPrefix = ":1:django.contrib.sessions.cache",
             OtherPrefixes = [":1:django.contrib.sessions.cached_db"],
             CookieName = "sessionid",
@@ -46,33 +132,22 @@ internal static class FrameworkTable
             DeletesRejectedSessions = true,
             Format = new(Serializer.Pickle, Serializer.Json) { Logins = [new("_auth_user_id")] },
         },
-        new("express", "Express")
-        {
-            Keys = [Exactly("sess:")],
-            Id = new(Base64Url + "+/=", 20, 256),
-            CookieName = "connect.sid",
-            Cookie = CookieForm.Signed,
-            DeletedBy = "session.destroy() or Passport's logout()",
-            Reuse = IdReuse.Never,
-            Renewal = Renewal.Expire,
-            Format = new(Serializer.Json) { Logins = [new("passport.user")] },
-        },
         new("laravel", "Laravel")
         {
             Keys =
             [
                 AfterName("laravel-database-laravel-", "cache-"),
                 AfterName("laravel_database_laravel_", "cache_"),
+                AfterName("laravel-", "database-"),
                 AfterName("laravel_", "database_"),
                 AfterName("laravel_database_laravel_", "cache_:"),
                 AfterName("laravel_database_laravel_", "cache:"),
             ],
-
-            // Its login limiter has the same prefix before a SHA-1, and must go on counting after a delete.
-            Id = new(Digits + Small + Capitals, 40) { Test = static id => id.ContainsAnyInRange((byte)'A', (byte)'Z') },
+            Id = OfLaravel,
+            Marks = ValueMarks.Laravel,
             SharesPrefix = true,
             Lock = ("session:", ""),
-            CookieName = "laravel_session",
+            CookieName = "laravel-session",
             Cookie = CookieForm.Encrypted(
                 start: """{"iv":""",
                 "On a web server, 'php artisan tinker' prints the id for Str::afterLast(Crypt::decryptString(urldecode('COOKIE')), '|'). "
@@ -80,13 +155,15 @@ internal static class FrameworkTable
             ),
             DeletedBy = "session()->invalidate()",
             Reuse = IdReuse.ForGuests,
+            HasConnectionPerPage = true,
             Renewal = Renewal.Save,
             Format = new(Serializer.Php) { Logins = [new("login_web_*"), new("login_*") { IsOfOtherUsers = true }] },
         },
         new("mediawiki", "MediaWiki")
         {
             Keys = [AfterName("my_wiki", ":MWSession:")],
-            Id = new(Digits + Small, 32),
+            Id = s_smallLetters,
+            UnmistakableId = s_smallLetters,
             AfterOwnPrefix = ":MWSession:",
             CookieName = "my_wiki_session",
             Cookie = CookieForm.NamedAfterSite,
@@ -95,43 +172,31 @@ internal static class FrameworkTable
             Renewal = Renewal.None,
             Format = new(Serializer.MediaWiki, Serializer.Php) { Sections = ["data", "metadata"], Logins = [new("userId")] },
         },
-        new("php", "PHP")
-        {
-            Keys = [Exactly("PHPREDIS_SESSION:")],
-            Id = s_idOfPhp,
-            Lock = ("", "_LOCK"),
-            CookieName = "PHPSESSID",
-            Cookie = CookieForm.Plain,
-            DeletedBy = "session_destroy()",
-            Reuse = IdReuse.UnlessChecked,
-            NeedsForFinalLogouts = "with session.use_strict_mode = 1",
-            Renewal = Renewal.Expire,
-            MayDropCookie = true,
-            Format = new(Serializer.Php),
-        },
         new("rails", "Rails")
         {
             Keys = [AfterName("", "_session_id:2::")],
             Id = s_sha256,
+            UnmistakableId = s_sha256,
             AfterOwnPrefix = ":_session_id:2::",
             OtherPrefixes = ["_session_id:"],
             CookieName = "_session_id",
             Cookie = CookieForm.Hashed,
-            DeletedBy = "reset_session or Devise's sign_out",
+            DeletedBy = "reset_session or Devise's sign_out without an argument",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.RailsCache)
-            {
-                Logins = [new("warden.user.user.key", "0.0"), new("warden.user.*", "0.0") { IsOfOtherUsers = true }],
-            },
+            Format = new(Serializer.RailsCache) { Logins = s_loginsOfDevise },
         },
         new("spring", "Spring Session")
         {
             Keys = [Exactly("spring:session:sessions:")],
-            Id = s_guid,
+            Id = IdForm.Guid,
+            UnmistakableId = IdForm.Guid,
+            Marks = ValueMarks.Spring,
+            MarksEverySession = true,
+            Shape = ValueShape.Hash,
             AfterOwnPrefix = ":sessions:",
-            BeforeIdOfTimer = "expires:",
+            TimerKey = AfterName("spring:session", ":sessions:expires:"),
             CookieName = "SESSION",
             Cookie = CookieForm.Base64,
             DeletedBy = "invalidate()",
@@ -148,6 +213,8 @@ internal static class FrameworkTable
         {
             Keys = [Exactly("sf_s")],
             Id = s_idOfPhp,
+            UnmistakableId = s_idOfPhp,
+            Marks = ValueMarks.Symfony,
             CookieName = "PHPSESSID",
             Cookie = CookieForm.Plain,
             DeletedBy = "invalidate()",
@@ -160,34 +227,87 @@ internal static class FrameworkTable
                 Logins = [new("_security_main", "*.0.id"), new("_security_*", "*.0.id") { IsOfOtherUsers = true }],
             },
         },
+        new("magento", "Magento")
+        {
+            Keys = [Exactly("sess_")],
+            Id = s_idOfPhp,
+            Marks = ValueMarks.Magento,
+            MarksEverySession = true,
+            Shape = ValueShape.Hash,
+            CookieName = "PHPSESSID",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "its logout",
+            Reuse = IdReuse.Always,
+            HasConnectionPerPage = true,
+            Renewal = Renewal.Save,
+            Format = new(Serializer.Magento) { Field = "data", Logins = [new("customer*.customer_id")] },
+        },
+        new("moodle", "Moodle")
+        {
+            Keys = [Exactly("session_")],
+            Id = s_idOfPhp,
+            Marks = ValueMarks.Moodle,
+            MarksEverySession = true,
+            Shape = ValueShape.Hash | ValueShape.Text,
+            Lock = ("", ".lock"),
+            CookieName = "MoodleSession",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "its logout",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.Expire,
+            Format = new(Serializer.Moodle) { Field = "sessdata", Logins = [new("USER")] },
+        },
+        new("php", "PHP")
+        {
+            Keys = [Exactly("PHPREDIS_SESSION:")],
+            Id = s_idOfPhp,
+            UnmistakableId = s_idOfPhp,
+            LendsKeys = true,
+            Marks = ValueMarks.Php,
+            Lock = ("", "_LOCK"),
+            CookieName = "PHPSESSID",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "session_destroy()",
+            Reuse = IdReuse.Always,
+            HasConnectionPerPage = true,
+            Renewal = Renewal.Expire,
+            MayDropCookie = true,
+            Format = new(Serializer.Php),
+        },
         new("flask", "Flask-Session")
         {
             Keys = [Exactly("session:")],
-            Id = new(Base64Url, 43),
+            Id = s_idOfPython,
+            Marks = ValueMarks.Flask,
             CookieName = "session",
             Cookie = CookieForm.Signed,
             DeletedBy = "session.clear() without a flash message",
             Reuse = IdReuse.Never,
+            NeedsForFinalLogouts = "if the logout empties the session, which Flask-Login's logout_user() alone does not",
             Renewal = Renewal.Save,
             Format = new(Serializer.Pickle, Serializer.MessagePack, Serializer.Json) { Logins = [new("_user_id")] },
         },
         new("rack", "Rack")
         {
-            Keys = [Exactly("2::"), Exactly("rack:session:2::")],
+            Keys = [AfterName("", "2::"), Exactly("rack:session:2::")],
             Id = s_sha256,
+            UnmistakableId = s_sha256,
+            Marks = ValueMarks.Rack,
             AfterOwnPrefix = ":2::",
             CookieName = "rack.session",
             Cookie = CookieForm.Hashed,
-            DeletedBy = "session.destroy",
+            DeletedBy = "session.destroy or Rails's reset_session",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
             MayDropCookie = true,
-            Format = new(Serializer.Marshal) { Logins = [new("warden.user.default.key")] },
+            Format = new(Serializer.Marshal, Serializer.Json) { Logins = [new("warden.user.default.key"), .. s_loginsOfDevise] },
         },
         new("scs", "scs for Go")
         {
             Keys = [Exactly("scs:session:")],
             Id = new(Base64Url, 43),
+            UnmistakableId = new(Base64Url, 43),
+            Marks = ValueMarks.Scs,
             CookieName = "session",
             Cookie = CookieForm.Plain,
             DeletedBy = "Destroy() or RenewToken()",
@@ -198,7 +318,9 @@ internal static class FrameworkTable
         new("gorilla", "gorilla/sessions")
         {
             Keys = [Exactly("session_")],
-            Id = new(Capitals + "234567", 52),
+            Id = Base32,
+            UnmistakableId = Base32,
+            Marks = ValueMarks.Gorilla,
             CookieName = "session",
             Cookie = CookieForm.SecureCookie,
             DeletedBy = "a negative MaxAge",
@@ -208,9 +330,66 @@ internal static class FrameworkTable
             Renewal = Renewal.None,
             Format = new(Serializer.Gob, Serializer.Json),
         },
+        new("gitea", "Gitea and Forgejo")
+        {
+            Keys = [Exactly("")],
+            Id = new(Hex, 16),
+            Marks = ValueMarks.Gitea,
+            SharesPrefix = true,
+            CookieName = "i_like_gitea",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "its logout",
+            Reuse = IdReuse.ForGuests,
+            Renewal = Renewal.Save,
+            Format = new(Serializer.Gob) { Logins = [new("uid")] },
+        },
     ];
 
+    private static readonly Framework[] s_withTimers = Array.FindAll(s_rows, row => row.TimerKey is not null);
+
+    private static readonly string[] s_fieldsOfPages =
+    [
+        .. s_rows.Where(row => row.HasConnectionPerPage).Select(row => row.Format.Field).OfType<string>(),
+    ];
+
+    /// <summary>Those that an operator can name.</summary>
     public static IReadOnlyList<Framework> All => s_rows;
+
+    /// <summary>Before version 0.7, Flask-Session wrote pickles, and saved the next session under the id of the ended one.</summary>
+    public static Framework OldFlask { get; } =
+        new("flask", "Flask-Session before 0.7")
+        {
+            Keys = [Exactly("session:")],
+            Id = s_idOfPython,
+            Marks = ValueMarks.FlaskWithPickle,
+            CookieName = "session",
+            Cookie = CookieForm.Signed,
+            DeletedBy = "session.clear()",
+            Reuse = IdReuse.Always,
+            NeedsForFinalLogouts = "from Flask-Session 0.7 on, which draws a new id after a logout",
+            Renewal = Renewal.Save,
+            Format = new(Serializer.Pickle) { Logins = [new("_user_id")] },
+        };
+
+    /// <summary>The package keeps all logins of a user in one hash, and its own scripts make a logout final.</summary>
+    public static Framework Package { get; } =
+        new("aspnetcore", "Holdfast.AspNetCore")
+        {
+            Keys = [Exactly(LoginKeys.Prefix)],
+            Id = new(Hex, 40),
+            UnmistakableId = new(Hex, 40),
+            Shape = ValueShape.Hash,
+            CookieName = ".AspNetCore.Cookies",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "SignOutAsync()",
+            Reuse = IdReuse.Always,
+            Renewal = Renewal.None,
+            MayDropCookie = true,
+            Format = new(),
+        };
+
+    /// <summary>All that the <see cref="SessionRecognizer"/> can tell without a name.</summary>
+    public static IReadOnlyList<Framework> Recognized { get; } = [.. s_rows, OldFlask, Package];
 
     /// <summary>For sessions whose framework is unknown.</summary>
     public static SessionFormat AnyFormat { get; } =
@@ -220,6 +399,49 @@ internal static class FrameworkTable
             Sections = [.. s_rows.SelectMany(row => row.Format.Sections)],
             Logins = [.. s_rows.SelectMany(row => row.Format.Logins)],
         };
+
+    /// <summary>For the sessions that only <c>sessions.final_logout_prefixes</c> names.</summary>
+    public static Framework Unknown { get; } =
+        new("other", "another framework")
+        {
+            Keys = [],
+            Id = s_idOfNode,
+            CookieName = "",
+            Cookie = CookieForm.Plain,
+            DeletedBy = "a delete",
+            Reuse = IdReuse.Never,
+            Renewal = Renewal.None,
+            MayDropCookie = true,
+            Format = AnyFormat,
+        };
+
+    /// <summary>Whether the expiry of a key tells a framework that a session has timed out.</summary>
+    public static bool IsTimer(ReadOnlySpan<byte> key)
+    {
+        foreach (var framework in s_withTimers)
+        {
+            if (framework.IsTimer(key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a framework that reads its session over the page's own connection keeps it in this field of a hash.</summary>
+    public static bool IsFieldOfPage(ReadOnlyMemory<byte> field)
+    {
+        foreach (var name in s_fieldsOfPages)
+        {
+            if (Ascii.Equals(field.Span, name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Returns the framework whose default form a key has, or null.</summary>
     public static Framework? FindByDefaultKey(ReadOnlySpan<byte> key)
@@ -234,9 +456,4 @@ internal static class FrameworkTable
 
         return null;
     }
-
-    /// <summary>Whether a key is only the GUID of a user or a product, which has version 4 or 7. ASP.NET Core writes 16 random bytes.</summary>
-    /// <remarks>One of its 32 sessions looks the same by chance. A sample can do without those.</remarks>
-    public static bool IsUsualGuid(ReadOnlySpan<byte> key) =>
-        s_guid.Fits(key) && Guid.Parse(key) is { Version: 4 or 7, Variant: >= 0x8 and <= 0xB };
 }

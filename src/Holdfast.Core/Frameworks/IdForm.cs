@@ -17,6 +17,15 @@ internal sealed class IdForm(string alphabet, int minLength, int maxLength)
     public IdForm(string alphabet, int length)
         : this(alphabet, length, length) { }
 
+    public static SearchValues<byte> HexDigits { get; } = SearchValues.Create(Encoding.ASCII.GetBytes(Hex));
+
+    public static IdForm Guid { get; } = new(Hex + "-", 36) { Test = static id => System.Guid.TryParse(id, out _) };
+
+    public static IdForm Base32 { get; } = new(Capitals + "234567", 52);
+
+    /// <summary>Its login limiter has the same prefix before a SHA-1, which has no capitals.</summary>
+    public static IdForm OfLaravel { get; } = new(Digits + Small + Capitals, 40) { Test = HasCapital };
+
     public int MinLength => minLength;
 
     public int MaxLength => maxLength;
@@ -24,6 +33,11 @@ internal sealed class IdForm(string alphabet, int minLength, int maxLength)
     /// <summary>What else must hold for an id.</summary>
     public Func<ReadOnlySpan<byte>, bool> Test { private get; init; } = static _ => true;
 
+    public static bool HasCapital(ReadOnlySpan<byte> id) => id.ContainsAnyInRange((byte)'A', (byte)'Z');
+
     public bool Fits(ReadOnlySpan<byte> id) =>
         id.Length >= minLength && id.Length <= maxLength && !id.ContainsAnyExcept(_alphabet) && Test(id);
+
+    /// <summary>Whether a name ends in an id of the least length.</summary>
+    public bool Ends(ReadOnlySpan<byte> name) => name.Length >= minLength && Fits(name[^minLength..]);
 }

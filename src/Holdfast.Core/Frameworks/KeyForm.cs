@@ -34,6 +34,9 @@ internal sealed class KeyForm
         && name[(at + _constant.Length)..] is { Length: >= MinOwnIdBytes } id
         && !id.Contains((byte)':');
 
+    /// <summary>The length of the prefix in a name that matches.</summary>
+    public int LengthIn(ReadOnlySpan<byte> name, IdForm id) => _hasSiteName ? name.Length - id.MinLength : _constant.Length;
+
     public bool Matches(ReadOnlySpan<byte> name, IdForm id) =>
         _hasSiteName
             ? name.Length >= id.MinLength && name[..^id.MinLength].EndsWith(_constant) && id.Fits(name[^id.MinLength..])

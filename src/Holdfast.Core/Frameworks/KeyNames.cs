@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Sessions;
@@ -8,25 +9,43 @@ namespace Holdfast.Frameworks;
 /// <summary>What the name of a key suggests. Requests ask, so nothing here allocates for a single key.</summary>
 internal static partial class KeyNames
 {
-    private const int MinIdBytes = 16;
+    public const int MinIdBytes = 16;
 
     /// <summary>PHP's ids have 26 characters, and those of the other frameworks more. So this much of a key has no prefix.</summary>
     private const int TailBytes = 24;
 
-    /// <summary>The default keys of most frameworks have a word that begins with "sess". "assessment" has none.</summary>
-    public static bool SaysSession(ReadOnlySpan<byte> name)
+    private static readonly SearchValues<byte> s_lettersAndDigits = SearchValues.Create(
+        Encoding.ASCII.GetBytes(IdForm.Digits + IdForm.Small + IdForm.Capitals)
+    );
+
+    private static readonly SearchValues<byte> s_idCharacters = SearchValues.Create(
+        Encoding.ASCII.GetBytes(IdForm.Base64Url + ",+/=")
+    );
+
+    /// <summary>Whether a name ends in something that a random generator has drawn, and not in words or in a user's number.</summary>
+    /// <remarks>It must miss no real id, whose logout would then not be final. So a long run of letters passes, although it could be a word.</remarks>
+    public static bool EndsInRandomId(ReadOnlySpan<byte> name)
     {
-        for (var at = 0; at + "sess"u8.Length <= name.Length; at++)
+        const int ShortestIdOfPhp = 22;
+        const int LeastSwitches = 4;
+        const int JudgedBytes = 32;
+        var id = name[BeforeIdCharacters(name).Length..];
+        if (id.Length < MinIdBytes)
         {
-            var beginsWord = at == 0 || name[at] == 'S' || !char.IsAsciiLetter((char)name[at - 1]);
-            if (beginsWord && Ascii.EqualsIgnoreCase(name.Slice(at, "sess"u8.Length), "sess"u8))
-            {
-                return true;
-            }
+            return false;
         }
 
-        return false;
+        var run = id[(id.LastIndexOfAnyExcept(s_lettersAndDigits) + 1)..];
+        var hasLetter = run.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+        return (hasLetter && run.Length >= ShortestIdOfPhp)
+            || ((hasLetter || run.Length == MinIdBytes) && !id[^MinIdBytes..].ContainsAnyExcept(IdForm.HexDigits))
+            || CountSwitches(id[Math.Max(0, id.Length - JudgedBytes)..], LeastSwitches) == LeastSwitches
+            || IdForm.Guid.Ends(id);
     }
+
+    /// <summary>The start of a name, up to the last character that no id has.</summary>
+    public static ReadOnlySpan<byte> BeforeIdCharacters(ReadOnlySpan<byte> name) =>
+        name[..(name.LastIndexOfAnyExcept(s_idCharacters) + 1)];
 
     /// <summary>The lock of a session has the session's key in its name.</summary>
     public static bool SaysLock(ReadOnlySpan<byte> name) =>
@@ -54,19 +73,7 @@ internal static partial class KeyNames
     }
 
     /// <summary>A random id switches often between digits, capitals and small letters. "throttle_user_17" does not.</summary>
-    public static bool HasRandomId(ReadOnlySpan<byte> name)
-    {
-        var id = IdOf(name);
-        var switches = 0;
-        for (var index = 1; index < id.Length; index++)
-        {
-            var (before, next) = ((char)id[index - 1], (char)id[index]);
-            var differs = char.GetUnicodeCategory(before) != char.GetUnicodeCategory(next);
-            switches += differs && char.IsAsciiLetterOrDigit(before) && char.IsAsciiLetterOrDigit(next) ? 1 : 0;
-        }
-
-        return switches >= 3;
-    }
+    public static bool HasRandomId(ReadOnlySpan<byte> name) => CountSwitches(IdOf(name), most: 3) == 3;
 
     /// <summary>Whether a key with the same end as a session's has only another id. A visitor has then edited the cookie.</summary>
     public static bool IsEditedCopy(ReadOnlySpan<byte> session, ReadOnlySpan<byte> other, Framework? framework) =>
@@ -78,10 +85,14 @@ internal static partial class KeyNames
         );
 
     /// <summary>Returns the common start of some keys and a star. It has no id, so it may be shown.</summary>
-    public static string PatternOf(IReadOnlyList<SessionKey> keys)
+    /// <param name="framework">Null if it is unknown.</param>
+    public static string PatternOf(IReadOnlyList<SessionKey> keys, Framework? framework)
     {
         var first = Databases.NameOf(keys[0]).Span;
-        var start = first.Overlaps(IdOf(first), out var idAt) ? first[..idAt] : PrefixOf(first);
+        var start =
+            framework is not null ? framework.PrefixIn(first)
+            : first.Overlaps(IdOf(first), out var idAt) ? first[..idAt]
+            : PrefixOf(first);
         foreach (var key in keys)
         {
             start = start[..start.CommonPrefixLength(Databases.NameOf(key).Span)];
@@ -114,6 +125,20 @@ internal static partial class KeyNames
     }
 
     public static ulong Mix(ulong value) => Math.BigMul(value, 0x9E3779B97F4A7C15, out var low) ^ low;
+
+    /// <summary>Counts the neighbours of which one is a digit, a capital or a small letter, and the other is another of those three.</summary>
+    private static int CountSwitches(ReadOnlySpan<byte> id, int most)
+    {
+        var switches = 0;
+        for (var index = 1; index < id.Length && switches < most; index++)
+        {
+            var (before, next) = ((char)id[index - 1], (char)id[index]);
+            var differs = char.GetUnicodeCategory(before) != char.GetUnicodeCategory(next);
+            switches += differs && char.IsAsciiLetterOrDigit(before) && char.IsAsciiLetterOrDigit(next) ? 1 : 0;
+        }
+
+        return switches;
+    }
 
     private static ReadOnlySpan<byte> ThroughLastColon(ReadOnlySpan<byte> name) => name[..(name.LastIndexOf((byte)':') + 1)];
 

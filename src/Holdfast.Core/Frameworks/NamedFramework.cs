@@ -24,8 +24,6 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
             ? [.. framework.Keys.Select(form => KeyForm.Exactly(form.Prefix))]
             : framework.Keys;
 
-    private volatile bool _hasMetKey;
-
     public Framework Framework => framework;
 
     public string? Prefix => prefix;
@@ -34,21 +32,6 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
 
     /// <summary>What the keys have before the id. A site with a name of its own in its default keys has another prefix.</summary>
     public IEnumerable<string> Prefixes => _forms.Select(form => form.Prefix);
-
-    /// <summary>Whether no key has fitted this item since the start, so that its prefix or database may be wrong.</summary>
-    /// <remarks>A site with the package Holdfast.AspNetCore names its framework, and rightly has no such key.</remarks>
-    public bool LacksKeys => !_hasMetKey && framework.AllowsFinalLogouts;
-
-    /// <summary>Empty for a framework without <see cref="Framework.BeforeIdOfTimer"/>.</summary>
-    private KeyForm[] TimerForms =>
-        field ??= framework.BeforeIdOfTimer is { } beforeId
-            ?
-            [
-                .. Prefixes
-                    .Union(_formsAfterPrefix.Select(form => prefix + form.Prefix))
-                    .Select(start => KeyForm.Exactly(start + beforeId)),
-            ]
-            : [];
 
     /// <summary>Reads names, each followed by its <c>prefix=</c> and <c>database=</c>. Returns the first wrong word, or null.</summary>
     public static string? Parse(IEnumerable<string> words, out List<NamedFramework> named)
@@ -61,7 +44,7 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
                 case ([var name], _) when FindRow(name) is { } row:
                     named.Add(new(row));
                     break;
-                case (["prefix", [.., not '*'] text], { Prefix: null } last):
+                case (["prefix", ([] or [.., not '*']) and var text], { Prefix: null } last):
                     named[^1] = new(last.Framework, text, last.Database);
                     break;
                 case (["database", var text], { Database: null } last)
@@ -90,27 +73,13 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
         return null;
     }
 
-    /// <summary>Whether the expiry of a key tells one of these frameworks that a session has timed out.</summary>
-    public static bool IsTimer(NamedFramework[] named, in SessionKey key)
-    {
-        foreach (var one in named)
-        {
-            if (one.Framework.HasKeyOf(one.TimerForms, Databases.NameOf(key).Span) && one.IsIn(key))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>Whether a key is a session of this item, or could be one with an id that the application makes itself.</summary>
     public bool MayHave(SessionKey key) =>
-        Has(key)
-        || NoteKey(
+        (Has(key) && prefix is not null)
+        || (
             !framework.SharesPrefix
-                && IsIn(key)
-                && Array.Exists(_forms, form => form.MatchesWithAnyId(Databases.NameOf(key).Span))
+            && IsIn(key)
+            && Array.Exists(_forms, form => form.Prefix is not "" && form.MatchesWithAnyId(Databases.NameOf(key).Span))
         );
 
     /// <summary>A sentence for the start.</summary>
@@ -131,18 +100,7 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
         var hasForm =
             framework.HasKeyOf(_forms, name)
             || (_start is not null && name.StartsWith(_start) && framework.HasKeyOf(_formsAfterPrefix, name[_start.Length..]));
-        return NoteKey(hasForm && IsIn(key));
-    }
-
-    /// <summary>Returns its argument. It writes only once, because the requests of all processors ask.</summary>
-    private bool NoteKey(bool fits)
-    {
-        if (fits && !_hasMetKey)
-        {
-            _hasMetKey = true;
-        }
-
-        return fits;
+        return hasForm && IsIn(key);
     }
 
     private bool IsIn(in SessionKey key) => database is null || database == Databases.DatabaseOf(key.Utf8.Span);

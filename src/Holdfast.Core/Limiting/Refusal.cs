@@ -39,6 +39,12 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
             "If the application clears its cache this way, give the cache a store of its own. To log everybody out, run 'holdfast sessions end-all'."
         );
 
+    public static Refusal FlushOfSessions { get; } =
+        FlushTurnedOff with
+        {
+            Cause = "it flushes a database that has live sessions",
+        };
+
     /// <param name="asked">Has nothing that a client sent.</param>
     public static Refusal Unsupported(Limitation limitation, string asked) =>
         new(RefusalKind.UnknownCommand, limitation.CauseFor(asked), limitation.Remedy);

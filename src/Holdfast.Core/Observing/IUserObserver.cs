@@ -17,6 +17,9 @@ internal interface IUserObserver
     /// <summary>For each key of a served request.</summary>
     void NoteUse(in SessionKey key, in KeyUse use, IRequester client, long nowMs);
 
+    /// <summary>Some sessions of a database that clients have used lately, and have not ended.</summary>
+    IEnumerable<SessionKey> SessionsIn(int database);
+
     void NoteTrouble(IEnumerable<SessionKey> keys, Trouble trouble);
 
     /// <summary>Returns the put that stores a record. A commit takes it along, or else it goes to <see cref="AddRecord"/>.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Sessions;
 
 namespace Holdfast.Observing;
@@ -35,6 +36,12 @@ internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long Expire
 
     /// <summary>The size of the value afterwards; 0 if it is unknown.</summary>
     public long Size { get; init; }
+
+    /// <summary>The value afterwards. It is valid only during the call that gets this use.</summary>
+    public ValueView Value { get; init; } = ValueView.Unknown;
+
+    /// <summary>True if a logout has dropped the request's write. <see cref="Value"/> is then the value that was not stored.</summary>
+    public bool IsStoppedSave { get; init; }
 
     public bool GivesTtl => Write is KeyWrite.Save or KeyWrite.Renew;
 }

@@ -22,6 +22,9 @@ internal sealed record InstanceRow(
     public const string PagesFormat = "pages";
     public const string HistoryFormat = "history";
 
+    /// <summary>The final tombstones of sessions whose id the next login uses again.</summary>
+    public const string ReusedIdsFormat = "reused ids";
+
     public const string DatabasesSetting = "redis.databases";
     public const string PagesSetting = "redis.page_bytes";
     public const string SecretSetting = "listing.key_file";
@@ -31,7 +34,7 @@ internal sealed record InstanceRow(
     public const string AsText = " as text";
 
     /// <summary>The <see cref="Formats"/> of this release. Add each new kind of entry, and write it only when all peers list it.</summary>
-    public static IReadOnlyList<string> OwnFormats { get; } = [PagesFormat, HistoryFormat];
+    public static IReadOnlyList<string> OwnFormats { get; } = [PagesFormat, HistoryFormat, ReusedIdsFormat];
 
     /// <summary>The kinds of entries that the instance reads and maintains.</summary>
     /// <remarks>Null up to version 0.5. When such a peer writes the list, each row loses this field until its next renewal.</remarks>

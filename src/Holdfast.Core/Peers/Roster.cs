@@ -39,6 +39,10 @@ internal sealed class Roster(InstanceRow? own)
     /// <summary>The peers, except the retired ones.</summary>
     public IEnumerable<Peer> Current => _peers.Where(peer => !peer.IsRetired);
 
+    /// <summary>Whether a peer that may still run lacks one of the <see cref="InstanceRow.OwnFormats"/>.</summary>
+    public bool HasPeerWithout(string format) =>
+        Current.Any(peer => peer.State != PeerState.Gone && peer.Row.Formats?.Contains(format) is not true);
+
     /// <summary>This instance first, and then the <see cref="Current"/> peers. None for a storage that only one instance can open.</summary>
     public IReadOnlyList<(string Id, string Name)> ReadNames() =>
         own is null

@@ -6,10 +6,17 @@ internal static partial class LogoutLog
     [LoggerMessage(
         700,
         LogLevel.Information,
-        "A write was dropped, because its key was deleted less than {Seconds} s ago. If users cannot log in after a logout, "
-            + "the application uses ids again: remove it from sessions.final_logout_prefixes or sessions.frameworks"
+        "A logout has held: Holdfast dropped a late save of the session. 'holdfast status' counts these for each application"
     )]
-    public static partial void WriteAfterLogoutDropped(this ILogger logger, double seconds);
+    public static partial void WriteAfterLogoutDropped(this ILogger logger);
+
+    [LoggerMessage(
+        702,
+        LogLevel.Warning,
+        "The keys that 'sessions end-all' removes could not be listed: {Reason}. A page that is under way can save its session again, "
+            + "so run the command once more when those pages have ended"
+    )]
+    public static partial void EndAllIsNotFinal(this ILogger logger, string? reason);
 
     [LoggerMessage(
         701,

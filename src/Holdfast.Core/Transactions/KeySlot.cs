@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Pages;
 using Holdfast.Sessions;
@@ -21,6 +22,9 @@ internal sealed class KeySlot
     /// <summary>The bytes that an HTTP request puts, in place of a <see cref="Value"/>.</summary>
     private ReadOnlySequence<byte> _body;
 
+    /// <summary>Whether <see cref="Session"/> is about the present change.</summary>
+    private bool _isRecognized;
+
     public KeySlot(SessionKey key) => Reset(key);
 
     public SessionKey Key { get; private set; }
@@ -33,6 +37,9 @@ internal sealed class KeySlot
 
     /// <summary>The client of the last command that has named it. A batch can have commands of several.</summary>
     public IRequester Requester { get; private set; } = null!;
+
+    /// <summary>Whether the commands of several clients have named it.</summary>
+    public bool IsShared { get; private set; }
 
     public KeyUsage Usage { get; private set; }
 
@@ -91,6 +98,27 @@ internal sealed class KeySlot
 
     public KeyOrder Order { get; private set; }
 
+    /// <summary>Null unless the value that it puts or renews is a session. Call <see cref="Recognize"/> first.</summary>
+    public RecognizedSession? Session { get; private set; }
+
+    /// <summary>Null unless its delete ends a session whose logout is final.</summary>
+    public FinalLogout? FinalLogout
+    {
+        get => Change == ChangeKind.Delete ? field : null;
+        private set;
+    }
+
+    /// <inheritdoc cref="ConnectionNotes.LoadedAtMs"/>
+    public long? LoadedAtMs => Requester.Notes?.LoadedAtMs(Key);
+
+    /// <summary>As much of the value after the commands as is in memory.</summary>
+    public ValueView View =>
+        Value is not null ? ValueView.Of(Value)
+        : Change == ChangeKind.Put ? ValueView.Of(_body)
+        : Change == ChangeKind.Renew && IsBorrowed && Basis is { Kind: EntryKind.Bytes } served
+            ? ValueView.Of(served.Value.ToMemory())
+        : ValueView.Unknown;
+
     /// <summary>The tombstone that has dropped its write; null for none. The commit finds that out.</summary>
     public TombstoneKind? DroppedBy { get; set; }
 
@@ -139,6 +167,7 @@ internal sealed class KeySlot
         (Change, Value, _body, Paged, WrittenBytes) = (ChangeKind.Check, null, default, null, 0);
         (ExpiresAtMs, Terms, Order, DroppedBy) = (0, default, KeyOrder.Untouched, null);
         (DeletedBy, StaysMissing, IsRenamed) = (null, false, false);
+        (IsShared, Session, _isRecognized, FinalLogout) = (false, null, false, null);
     }
 
     public void Pin() => IsPinned = true;
@@ -146,7 +175,7 @@ internal sealed class KeySlot
     /// <param name="command">The number of the command within its transaction; null if no further request is to be counted.</param>
     public void NoteUseBy(IRequester requester, int? command)
     {
-        Requester = requester;
+        (IsShared, Requester) = (IsShared || (Requester is not null && Requester != requester), requester);
         if (command is { } number && number != _lastCommand)
         {
             (Usage, _lastCommand) = (Usage with { Requests = Usage.Requests + 1 }, number);
@@ -194,6 +223,27 @@ internal sealed class KeySlot
         }
     }
 
+    /// <summary>Gives back a value that no command has seen.</summary>
+    public void ForgetValue()
+    {
+        ReleaseValue();
+        Value = null;
+    }
+
+    /// <summary>Sets <see cref="Session"/>, unless that is up to date.</summary>
+    public RecognizedSession? Recognize(SessionRecognizer recognizer)
+    {
+        if (!_isRecognized)
+        {
+            var mayBeSession = Change is ChangeKind.Put or ChangeKind.Renew && recognizer.MayBeSession(Key);
+            (Session, _isRecognized) = (mayBeSession ? recognizer.Recognize(Key, View) : null, true);
+        }
+
+        return Session;
+    }
+
+    public void PlanFinalLogout(FinalLogout? logout) => FinalLogout = logout;
+
     /// <summary>What the transaction has written itself does not depend on the store, except for the expiry that an edit in place keeps.</summary>
     public void DependOn(Dependency dependency) =>
         Dependency =
@@ -214,6 +264,7 @@ internal sealed class KeySlot
     {
         Terms = Terms with { HasNamedTtl = Terms.HasNamedTtl && expiresAtMs == ExpiresAtMs, AllowsSlack = false };
         (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
+        (Session, _isRecognized) = (null, false);
         WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
     }
 
@@ -249,6 +300,8 @@ internal sealed class KeySlot
         return new(isPrecaution ? ChangeKind.Delete : kind, Key, hasConditions ? Condition : Condition.Always)
         {
             IsPrecaution = isPrecaution,
+            IsSession = Session is not null,
+            Lead = FinalLogout is { Protection: Protection.LaterDelete } logout ? logout.Ttl : default,
             IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
             Leeway = Terms.Leeway,
             Slack = Terms.Slack,

@@ -60,8 +60,7 @@ internal sealed class SessionService
         Keyspace = store.Capabilities.Listing is { } listing
             ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
             : null;
-        Tombstones = new(options, store, meters, time, logger);
-        CheckingAge = [.. options.SessionKeys.Frameworks.Where(named => named.Framework.Renewal == Renewal.SaveAndExpireAt)];
+        Tombstones = new(options, store, roster, meters, time, logger);
         Pages = new(options.Redis, store, roster, Limits);
         Repaired = new(store, logger);
         Broker = new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, oldBus) { Users = users };
@@ -78,8 +77,8 @@ internal sealed class SessionService
     /// <summary>While it is true, requests fail at once, so that their clients go to another instance.</summary>
     public bool HasLeftPool => _health.LeftPool is not null;
 
-    /// <summary>Whether clients may flush a database. The operator always may.</summary>
-    public bool AllowsFlush => _options.Redis.AllowsFlush;
+    /// <inheritdoc cref="RedisOptions.AllowsFlush"/>
+    public bool? AllowsFlush => _options.Redis.AllowsFlush;
 
     /// <inheritdoc cref="RedisOptions.RenamedCommands"/>
     public IReadOnlyDictionary<string, string> RenamedCommands => _options.Redis.RenamedCommands;
@@ -122,8 +121,7 @@ internal sealed class SessionService
 
     public SessionKeyOptions SessionKeys => _options.SessionKeys;
 
-    /// <summary>The named frameworks that check the age of a session themselves.</summary>
-    public NamedFramework[] CheckingAge { get; }
+    public SessionRecognizer Recognizer => _options.Recognizer;
 
     /// <summary>For the commands of clients; null if the store can neither count nor list now.</summary>
     public IKeyListing? Listing => Store.Capabilities.Listing ?? Store.Capabilities.SlowListing;
@@ -189,9 +187,6 @@ internal sealed class SessionService
     public ValueTask<Outcome> DeleteAsync(SessionKey key, Condition condition, string origin) =>
         new SingleRequest.Delete(this, key, condition) { Origin = origin }.ServeAsync();
 
-    public ValueTask<Outcome> FlushAsync(int[] databases) =>
-        new SingleRequest.Flush(this, databases) { Origin = Origins.Operator }.ServeAsync();
-
     /// <summary>The seconds that a served entry has left, rounded up; 0 for never. The client may write them back.</summary>
     public int TtlToReport(in Entry served)
     {
@@ -254,7 +249,7 @@ internal sealed class SessionService
         {
             if (slot.DroppedBy is { } tombstone)
             {
-                Tombstones.ReportDropped(slot.Key, tombstone);
+                Tombstones.ReportDropped(slot, tombstone);
             }
             else if (slot.Change != ChangeKind.Check)
             {

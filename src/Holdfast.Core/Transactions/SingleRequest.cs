@@ -159,15 +159,4 @@ internal abstract class SingleRequest : Work, IRequester
             }
         }
     }
-
-    public sealed class Flush(SessionService service, int[] databases) : SingleRequest(service)
-    {
-        protected override async ValueTask RunCommandAsync()
-        {
-            foreach (var database in databases)
-            {
-                await Transaction.FlushAsync(database);
-            }
-        }
-    }
 }

@@ -12,13 +12,17 @@ internal sealed partial class Transaction
     /// <summary>The record of each database that the attempt flushes; null for none.</summary>
     public SortedList<int, KeyRecord>? Flushes { get; private set; }
 
+    /// <summary>A change of one of Holdfast's own records, which an atomic commit takes along; null for none.</summary>
+    public Change? OwnChange { get; set; }
+
     /// <summary>Returns whether the key had an entry. On a store without conditions it reads nothing, and returns true.</summary>
     /// <remarks>
     /// A key that seems missing gets its delete too. It could come back: after a crash with the later expiry of a renewal, from a write
     /// that has failed, or by a failover that undoes an earlier delete.
     /// </remarks>
     /// <param name="isRenamed">True if the value goes to another key. That sends no event <c>del</c>.</param>
-    public async ValueTask<bool> DeleteAsync(SessionKey key, bool isRenamed = false)
+    /// <param name="endsSession">True if the delete is a logout where the key is a session.</param>
+    public async ValueTask<bool> DeleteAsync(SessionKey key, bool isRenamed = false, bool endsSession = false)
     {
         if (IsTooLong(key))
         {
@@ -28,6 +32,7 @@ internal sealed partial class Transaction
         var slot = SlotOf(key);
         try
         {
+            await (endsSession && MayEndSession(key) ? LookBeforeDeleteAsync(slot) : default);
             if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
             {
                 // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
@@ -55,6 +60,18 @@ internal sealed partial class Transaction
         return true;
     }
 
+    /// <summary>As <see cref="DeleteAsync"/>, for a TTL of zero. That is a logout only if the key is a session.</summary>
+    public async ValueTask<bool> ExpireNowAsync(SessionKey key)
+    {
+        var existed = await DeleteAsync(key, endsSession: true);
+        if (_slots.Find(key) is { } slot)
+        {
+            LogOutIfFinal(slot);
+        }
+
+        return existed;
+    }
+
     /// <summary>As <see cref="DeleteAsync"/>, for a client that asks for the delete of this very key.</summary>
     /// <remarks>
     /// A missing key gets its tombstone too, because the first write of a session can be the slow one. It gets its delete too, if its
@@ -71,7 +88,7 @@ internal sealed partial class Transaction
         var slot = SlotOf(key);
         var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
         var hasRead = returnsString || isRenamed || (slot.Order.Has(Intent.Look) && slot.Dependency >= Dependency.Value);
-        var existed = await DeleteAsync(key, isRenamed);
+        var existed = await DeleteAsync(key, isRenamed, endsSession: true);
         if (!existed && service.Store.Traits.MayLag)
         {
             Delete(slot);
@@ -82,21 +99,31 @@ internal sealed partial class Transaction
         if (unlocks)
         {
             slot.ForgetDeletion(); // a lock needs no history
+            slot.PlanFinalLogout(null);
         }
 
         NoteLogout(slot, unlocks ? null : LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
         return existed;
     }
 
-    /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>.</summary>
+    /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>, or to tell a session.</summary>
     public async ValueTask LogOutWithoutCountAsync(SessionKey key, TombstoneKind tombstone = TombstoneKind.Logout)
     {
         if (service.Broker.Events.Classes.SendsDel)
         {
-            await DeleteAsync(key);
+            await DeleteAsync(key, endsSession: true);
         }
         else
         {
+            try
+            {
+                await (MayEndSession(key) ? LookBeforeDeleteAsync(SlotOf(key)) : default);
+            }
+            catch (AttemptException read) when (read.Attempt is Attempt.Refused { Error.Result.IsDamaged: true })
+            {
+                // A delete is the remedy for a damaged entry.
+            }
+
             Delete(SlotOf(key));
         }
 
@@ -106,18 +133,11 @@ internal sealed partial class Transaction
     /// <summary>Says that the client has already sent the next save of a key. As within one commit, a delete is then no logout.</summary>
     public void ExpectSave(SessionKey key)
     {
-        if (!service.Tombstones.IsFinal(key))
+        if (_slots.Find(key) is { FinalLogout: null } slot)
         {
-            _slots.Find(key)?.LeaveNoTombstone();
+            slot.LeaveNoTombstone();
         }
     }
-
-    /// <summary>Whether a final logout would drop a write of the key.</summary>
-    public async ValueTask<bool> IsLoggedOutAsync(SessionKey key) =>
-        service.Tombstones.IsFinal(key)
-        && _slots.Find(key)?.Order.Has(Intent.Create) is not true
-        && Tombstones.FinalKeyOf(key) is var tombstone
-        && (service.Tombstones.Unsaved.Contains(tombstone) || await Calls.ExistsAsync(tombstone));
 
     public async ValueTask FlushAsync(int database)
     {

@@ -110,8 +110,11 @@ internal sealed partial class Transaction
     }
 
     /// <summary>Says that a command is going to read a key. The next call of the store reads all such keys, at one moment.</summary>
-    public void Expect(SessionKey key, Reads reads)
+    /// <param name="mayDelete">True if the command may delete the key. The value then tells whether that is the logout of a session.</param>
+    public void Expect(SessionKey key, Reads reads, bool mayDelete = false)
     {
+        reads = mayDelete && MayEndSession(key) ? Reads.Values : reads;
+
         // Any other store would read them one by one, and needs no read for some commands.
         if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.Snapshots))
         {
@@ -185,6 +188,25 @@ internal sealed partial class Transaction
 
         _effect.Hits++;
         return select(slot);
+    }
+
+    /// <summary>Reads a value without showing it to a command. So it adds no condition, takes no lock, and counts as no hit.</summary>
+    private async ValueTask PeekAsync(KeySlot slot)
+    {
+        if (_expected is [_, _, ..] && slot.Lacks(Reads.Values))
+        {
+            await ReadExpectedAsync();
+        }
+
+        if (slot.Lacks(Reads.Values) && !IsFlushed(slot))
+        {
+            var reading = Calls.ReadAsync(slot.Key);
+            var hasWaited = !reading.IsCompleted;
+            var read = await reading;
+            Moments += Take(slot, Calls.EntryOf(read, slot.Key), read.Expired, keepsValue: true) ? 1 : 0;
+            _heldBytes += slot.Value?.Size ?? 0; // without a reservation, because a logout must work when the buffers are full
+            await YieldIfLongAsync(hasWaited, slot.Value?.Size ?? 0);
+        }
     }
 
     /// <summary>Returns the size of the value that the slot keeps.</summary>

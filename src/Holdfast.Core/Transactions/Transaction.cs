@@ -309,9 +309,10 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
     }
 
     private ExpiryRole RoleOf(KeySlot slot) =>
-        slot.Value is { Kind: EntryKind.Hash } && NamedFramework.Find(service.CheckingAge, slot.Key) is not null
+        slot.Value is { Kind: EntryKind.Hash }
+        && slot.Recognize(service.Recognizer) is { Framework.Renewal: Renewal.SaveAndExpireAt }
             ? ExpiryRole.CheckedByFramework
-        : NamedFramework.IsTimer(service.CheckingAge, slot.Key) ? ExpiryRole.Timer
+        : FrameworkTable.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
         : ExpiryRole.Plain;
 
     private void Require(Changes level) => Changes = level > Changes ? level : Changes;
@@ -323,6 +324,11 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         {
             (_deletion ??= new(_command.Requester.Origin)).Keys++;
             slot.Plan(ChangeKind.Delete, value: null, expiresAtMs: 0, _deletion);
+            if (value is not null && MayEndSession(slot.Key))
+            {
+                NoteEnd(slot, ValueView.Of(value));
+                LogOutIfFinal(slot); // an expiry in the past ends a session as a delete does
+            }
         }
         else
         {
@@ -346,7 +352,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         _expected?.Clear();
         UsedPages?.Clear();
         (Flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
-        (UsedOutbox, LazyReads, Changes) = (null, null, Changes.None);
+        (UsedOutbox, LazyReads, OwnChange, Changes) = (null, null, null, Changes.None);
         IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }

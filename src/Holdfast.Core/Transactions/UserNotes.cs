@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Sessions;
 
@@ -17,12 +18,14 @@ internal readonly struct UserNotes(Transaction transaction)
             // After a bulk delete or a flush, the users return, and their misses count as losses.
             var write =
                 slot.Deletes && (slot.DeletedBy?.Keys >= KeyRecord.BulkKeys || IsFlushed(slot)) ? KeyWrite.None : WriteOf(slot);
-            if (slot.Usage.IsLookedUp || slot.Usage.Misses > 0 || write != KeyWrite.None)
+            if (slot.Usage.IsLookedUp || slot.Usage.Misses > 0 || write != KeyWrite.None || slot.DroppedBy is not null)
             {
                 KeyUse use = new(ReadOf(slot), write, slot.ExpiresAtMs, slot.Expired)
                 {
                     Misses = slot.Usage.Misses,
                     Size = slot.Value?.Size ?? slot.Body.Length,
+                    Value = slot.Session?.Value ?? (slot.Value is null ? ValueView.Unknown : slot.View),
+                    IsStoppedSave = slot.DroppedBy is not null,
                 };
                 users.NoteUse(slot.Key, use, slot.Requester, transaction.NowMs);
             }

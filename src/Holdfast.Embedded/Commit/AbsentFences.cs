@@ -3,8 +3,8 @@ using Holdfast.Sessions;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// The fences that have no entry. Each write from a proxy checks its <see cref="Fence"/>, and this saves that read of the database. Only the
-/// commit thread uses this class.
+/// The fences that have no entry. Each write from a proxy checks its <see cref="Fence"/>, and this saves that read of the database. The
+/// record of <c>sessions end-all</c> is a fence for each save of a session. Only the commit thread uses this class.
 /// </summary>
 internal sealed class AbsentFences
 {
@@ -32,7 +32,7 @@ internal sealed class AbsentFences
     /// <summary>Call this for each write.</summary>
     public void Remove(SessionKey key)
     {
-        if (Fence.IsKey(key))
+        if (IsFence(key))
         {
             _keys.Remove(key);
         }
@@ -41,5 +41,7 @@ internal sealed class AbsentFences
     public void Clear() => _keys.Clear();
 
     private static bool IsCheckOfFence(in Change change) =>
-        change is { Kind: ChangeKind.Check, Condition: Condition.Absent } && Fence.IsKey(change.Key);
+        change is { Kind: ChangeKind.Check, Condition: Condition.Absent } && IsFence(change.Key);
+
+    private static bool IsFence(in SessionKey key) => Fence.IsKey(key) || RecordFamilies.EndedKeysIndex.Contains(key);
 }

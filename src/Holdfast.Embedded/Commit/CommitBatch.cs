@@ -85,7 +85,7 @@ internal sealed class CommitBatch(
                     break;
                 case ChangeKind.Put:
                     LastTombstoneEndMs = Math.Max(LastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
-                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsValueImmutable);
+                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsSession, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
                     PutWithSlack(change, earlier.Kind, value!.Value, earlier.Version, isImmutable: !isWritten, nowMs);
@@ -109,7 +109,7 @@ internal sealed class CommitBatch(
         {
             if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
-                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds, renewal.Slack);
+                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds, renewal.Slack, found.State.Header.IsSession);
             }
         }
         catch (RocksDbException)
@@ -215,10 +215,10 @@ internal sealed class CommitBatch(
     /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one and the root of a paged
     /// one always go there, because many sessions share them.
     /// </summary>
-    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isImmutable)
+    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isSession, bool isImmutable)
     {
         bool isWanted = kind != EntryKind.Bytes && (kind.IsPaged() || value.Length >= LargeCollectionBytes || _entries.GetValueOrDefault(key).IsCached);
-        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds, slack);
+        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds, slack, isSession);
         if (isWanted && value.Length < cache.EntryMaxBytes)
         {
             _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
@@ -320,9 +320,9 @@ internal sealed class CommitBatch(
         return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
-    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack)
+    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isSession)
     {
-        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds, Slack = slack };
+        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds, Slack = slack, IsSession = isSession };
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh || kind.IsPaged();
         JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
@@ -342,7 +342,7 @@ internal sealed class CommitBatch(
         long storedEndMs = endsAtMs > nowMs && change.Leeway != Leeway.None ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
         Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
-        EntryState state = PutAndCache(id, kind, value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, isImmutable);
+        EntryState state = PutAndCache(id, kind, value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, change.IsSession, isImmutable);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, version ?? state.WriteId, storedEndMs, endsAtMs) { Slack = change.Slack };

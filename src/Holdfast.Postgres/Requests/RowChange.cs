@@ -74,6 +74,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             {
                 TtlSeconds = ttlSeconds,
                 Slack = change.Slack,
+                IsSession = change.IsSession,
             };
             entry = GC.AllocateUninitializedArray<byte>(EntrySeal.EntryBytes(value.Length, header));
             seal.Encrypt(header, value, entry, ids);

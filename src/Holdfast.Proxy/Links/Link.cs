@@ -1,5 +1,6 @@
 using System.Net;
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
 
@@ -11,6 +12,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
     private int _ownReplies;
     private uint _attempts;
     private IPAddress? _client;
+    private bool _hasAskedForLoads;
 
     /// <summary>The name of its fence.</summary>
     public string Name => wire.Name;
@@ -19,6 +21,9 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
     public string Process { get; private set; } = "";
 
     public Goodbye? Goodbye { get; private set; }
+
+    /// <summary>What the instance knows of the page of this link's client, as of the last reply.</summary>
+    public SessionLoad? Load { get; private set; }
 
     /// <summary>Gets each message that <see cref="TryRead"/> meets. Null until the link has a subscription.</summary>
     public Action<ReadOnlyMemory<byte>>? OnMessage { get; set; }
@@ -67,6 +72,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
 
         Rest();
         AddOwn(ProxyProtocol.Reset);
+        Load = null;
         return true;
     }
 
@@ -82,6 +88,17 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
         }
     }
 
+    /// <summary>Tells the instance what the client's page has read, unless it knows. This travels with the next command.</summary>
+    /// <param name="report">The last one of the link's instance.</param>
+    public void TellLoad(SessionLoad? load, InstanceReport? report)
+    {
+        if (_hasAskedForLoads ? load != Load : report is { ReportsLoads: true } && report.Process == Process)
+        {
+            AddOwn(LoadReport.ToCommand(load));
+            (Load, _hasAskedForLoads) = (load, true);
+        }
+    }
+
     /// <summary>Skips push messages, and the replies to the proxy's own commands.</summary>
     public override bool TryRead(out ReadOnlyMemory<byte> reply)
     {
@@ -92,6 +109,9 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
                 case (byte)'>' when Goodbye.Parse(reply.Span) is { } goodbye:
                     Goodbye = goodbye;
                     End(State.Closed, ClosedByServer);
+                    break;
+                case (byte)'>' when LoadReport.IsPush(reply.Span):
+                    Load = LoadReport.FromPush(reply.Span);
                     break;
                 case (byte)'>':
                     OnMessage?.Invoke(reply);

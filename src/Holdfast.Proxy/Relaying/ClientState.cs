@@ -1,4 +1,5 @@
 using Holdfast.Limiting;
+using Holdfast.Observing;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 
@@ -21,6 +22,9 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     /// <summary>True from a <see cref="ProvisionalReplies">provisional reply</see> to HELLO until an instance accepts the handshake.</summary>
     public bool IsProvisional { get; set; }
+
+    /// <inheritdoc cref="ConnectionNotes.Load"/>
+    public SessionLoad? Load { get; set; }
 
     /// <summary>Null if the client has never sent a command about subscriptions.</summary>
     public Subscribed? Subscribed { get; private set; }

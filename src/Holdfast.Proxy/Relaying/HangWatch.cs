@@ -159,6 +159,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         var hedge = _hedge = new Hedge(
             other,
             context.Client.Handshake,
+            context.Client.Load,
             new Request(first.Command, first.Arguments.Copy()),
             services.Time
         );

@@ -1,3 +1,4 @@
+using Holdfast.Observing;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Resp.Commands;
@@ -6,7 +7,8 @@ namespace Holdfast.Proxy.Relaying;
 
 /// <summary>A read that hangs, on a second instance. The first attempt goes on meanwhile.</summary>
 /// <param name="read">In memory of its own.</param>
-internal sealed class Hedge(Instance instance, Handshake handshake, Request read, TimeProvider time) : IDisposable
+internal sealed class Hedge(Instance instance, Handshake handshake, SessionLoad? load, Request read, TimeProvider time)
+    : IDisposable
 {
     /// <summary>A hedge that has lost still waits for its reply, so that its link can serve another client.</summary>
     private static readonly TimeSpan s_lateReplyTimeout = TimeSpan.FromSeconds(1);
@@ -31,6 +33,7 @@ internal sealed class Hedge(Instance instance, Handshake handshake, Request read
             Link = await instance.Links.TakeAsync(_lost.Token);
             if (await Link.TryRestoreAsync(handshake, queued: null, scripts, subscribed: null, _lost.Token))
             {
+                Link.TellLoad(load, instance.Report);
                 Reply = await Link.AskAsync(scripts.Expand(read, Link) ?? read.Arguments, _lost.Token);
                 hasWon = !ProxyErrors.IsOldOutage(Reply.Span) && tryWin(this);
             }

@@ -200,6 +200,7 @@ internal sealed class Relay : IDisposable
             request.WasSent = true;
         }
 
+        link.TellLoad(_context.Client.Load, _failover.Instance.Report);
         _writer.Write(link, _underWay);
     }
 
@@ -265,6 +266,7 @@ internal sealed class Relay : IDisposable
     {
         Invariant.Check(_failover.Link is not null && _burst.First.Error is null);
         _context.Services.Scripts.Note(_burst.First, reply.Span, _failover.Link);
+        _context.Client.Load = _failover.Link.Load;
         PassOn(_burst.First, reply);
         if (_context.Client.IsSubscribed)
         {
@@ -279,6 +281,7 @@ internal sealed class Relay : IDisposable
     private void Replay(Request request)
     {
         _failover.Release(isReusable: true);
+        _context.Client.Load = request.MayWrite ? _context.Client.Load : null; // a receipt does not say what a read has found
         PassOn(request, request.RecordedReply);
         _context.Client.LoseLink();
         Advance();

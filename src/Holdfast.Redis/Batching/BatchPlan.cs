@@ -19,8 +19,8 @@ internal enum BatchKind
 
 /// <summary>Decides which commands may share one transaction.</summary>
 /// <remarks>
-/// Several commands may name a key with a final logout only if all of them edit it. Otherwise DEL and then SET would become one
-/// write, and leave no tombstone.
+/// Several commands may name a possible session only if all of them edit it, or if the later ones only renew it. Otherwise DEL and
+/// then SET would become one write, and leave no tombstone.
 /// </remarks>
 internal sealed class BatchPlan(SessionService sessions)
 {
@@ -85,7 +85,7 @@ internal sealed class BatchPlan(SessionService sessions)
 
         KeyUse use = new(
             ReadsValue: command.Reads == Reads.Values,
-            OnlyEdits: command.Reads == Reads.Values && command.Operation is Operation.Write or Operation.Renew
+            OnlyWrites: command.Reads != Reads.Metadata && command.Operation is Operation.Write or Operation.Renew
         );
         var (newKeys, newReadKeys) = (0, 0);
         for (var index = 0; index < command.KeyCount; index++)
@@ -94,7 +94,9 @@ internal sealed class BatchPlan(SessionService sessions)
             var isKnown = _keys.TryGetValue(key, out var earlier);
 
             // A logout drops later writes of its key only at their commits. Until then, other commands would see their values.
-            var isFinal = isKnown && !(earlier.OnlyEdits && use.OnlyEdits) && sessions.Tombstones.IsFinal(key);
+            var mayJoin =
+                earlier.OnlyWrites && (command.Operation == Operation.Renew || (earlier.ReadsValue && use is (true, true)));
+            var isFinal = isKnown && !mayJoin && sessions.Tombstones.Final.IsOn && sessions.Recognizer.MayBeSession(key);
             if (isFinal || (command.Operation != Operation.Read && !sessions.Store.Supports(key, Need.Conditions)))
             {
                 return false;
@@ -122,6 +124,6 @@ internal sealed class BatchPlan(SessionService sessions)
         return true;
     }
 
-    /// <param name="OnlyEdits">Whether the commands change a value or its expiry, and show nothing of the value.</param>
-    private readonly record struct KeyUse(bool ReadsValue, bool OnlyEdits);
+    /// <param name="OnlyWrites">Whether the commands change a value or its expiry, and show nothing of the value.</param>
+    private readonly record struct KeyUse(bool ReadsValue, bool OnlyWrites);
 }

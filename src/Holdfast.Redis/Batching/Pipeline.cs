@@ -81,6 +81,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
             client.Inbox.Write(output, due);
         }
 
+        client.Dialect.ReportLoad(client.Notes.Load, output);
         for (; _answered < _count && _commands[_answered].IsFinished; _answered++)
         {
             if (client.Dialect.TakesBack(_commands[_answered].Failure))

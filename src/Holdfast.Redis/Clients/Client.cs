@@ -144,7 +144,7 @@ internal sealed class Client(
         Inbox.Dispose();
         login.LogOut();
         (WrittenTo, _hasWrittenSinceWait) = (null, false);
-        (Notes.CheckedKey, Notes.LastRead) = (null, null);
+        Notes.Load = null;
         (Database, IsResp3, HasAskedForResp3, Name) = (0, false, false, null);
     }
 

@@ -1,3 +1,5 @@
+using System.Buffers;
+using Holdfast.Observing;
 using Holdfast.Resp.Connections;
 using Holdfast.Resp.Protocol;
 using Holdfast.Sessions;
@@ -31,6 +33,9 @@ internal class Dialect
 
     /// <summary>Call this once for each reply, in their order.</summary>
     public virtual void NoteWritten(in Reply reply, bool isResp3) { }
+
+    /// <summary>Call this before the replies of each batch, with the session that the connection has found last.</summary>
+    public virtual void ReportLoad(SessionLoad? load, IBufferWriter<byte> output) { }
 
     /// <summary>The put that must go with the commit of the next commands; null for none.</summary>
     public virtual Change? ReceiptOf(IEnumerable<Reply> replies, bool isResp3, long nowMs) => null;

@@ -48,7 +48,7 @@ internal static class Admission
         }
 
         // Ask the row: CLIENT KILL and CONFIG SET can need the right to flush, but they end no session.
-        if (command.Operation == Operation.Flush && !call.Server.Sessions.AllowsFlush)
+        if (command.Operation == Operation.Flush && call.Server.Sessions.AllowsFlush is false)
         {
             throw Errors.FlushTurnedOff();
         }

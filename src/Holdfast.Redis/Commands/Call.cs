@@ -125,7 +125,11 @@ internal class Call
         var reads = KeyCount == 0 ? Reads.Nothing : Reads;
         for (var index = 0; index < KeyCount && reads != Reads.Nothing; index++)
         {
-            Transaction.Expect(KeyAt(index), index == Command!.ReplacedKey ? Reads.Nothing : reads);
+            Transaction.Expect(
+                KeyAt(index),
+                index == Command!.ReplacedKey ? Reads.Nothing : reads,
+                mayDelete: Command.Operation == Operation.Delete
+            );
         }
     }
 

@@ -70,6 +70,14 @@ internal static class DatabaseCommands
             throw Errors.Syntax();
         }
 
+        foreach (var database in call.Server.Sessions.AllowsFlush is true ? [] : databases)
+        {
+            if (await call.Transaction.HasLiveSessionAsync(database))
+            {
+                throw Errors.FlushOfSessions(database);
+            }
+        }
+
         foreach (var database in databases)
         {
             await call.Transaction.FlushAsync(database);

@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -14,7 +15,7 @@ internal static class HashCommands
 
     public static readonly Command[] Rows =
     [
-        new("HGET", 3, Keys.First, Operation.Read, async call => Reply.StringOrNull(await FindAsync(call)), Traits.NamedItems),
+        new("HGET", 3, Keys.First, Operation.Read, GetAsync, Traits.NamedItems),
         new(
             "HEXISTS",
             3,
@@ -78,9 +79,25 @@ internal static class HashCommands
     private static async ValueTask<ReadOnlyMemory<byte>?> FindAsync(Call call, IHashValue hash) =>
         (await hash.SelectAsync([call.Arguments[2]])).Find(call.Arguments[2]);
 
+    /// <summary>Returns a part of the hash with the fields that the command names.</summary>
+    private static async ValueTask<HashValue> LoadAsync(Call call)
+    {
+        var fields = call.Arguments.From(2);
+        var part = await (await ReadAsync(call)).SelectAsync(fields);
+        if (fields.Any(FrameworkTable.IsFieldOfPage))
+        {
+            call.Transaction.NoteLoaded(call.Key);
+        }
+
+        return part;
+    }
+
+    private static async ValueTask<Reply> GetAsync(Call call) =>
+        Reply.StringOrNull((await LoadAsync(call)).Find(call.Arguments[2]));
+
     private static async ValueTask<Reply> GetManyAsync(Call call)
     {
-        var hash = await (await ReadAsync(call)).SelectAsync(call.Arguments.From(2));
+        var hash = await LoadAsync(call);
         return Reply.Array([.. call.Arguments.From(2).Select(field => Reply.StringOrNull(hash.Find(field)))]);
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -79,7 +80,7 @@ internal static class KeyCommands
             return false;
         }
 
-        if (await call.Transaction.IsLoggedOutAsync(to))
+        if (await call.Transaction.IsLoggedOutAsync(to, ValueView.Of(value)))
         {
             throw Errors.LoggedOut();
         }

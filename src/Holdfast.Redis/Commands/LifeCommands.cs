@@ -57,7 +57,7 @@ internal static class LifeCommands
         var transaction = call.Transaction;
         if (end <= transaction.NowMs && (options is null || !await transaction.ExistsAsync(call.Key)))
         {
-            return Reply.Integer(await transaction.DeleteAsync(call.Key));
+            return Reply.Integer(await transaction.ExpireNowAsync(call.Key));
         }
 
         if (

@@ -34,6 +34,7 @@ internal static class ProxyCommands
             new("PROBE", 2, ProbeAsync),
             new("RESET", 2, Reset),
             new("CLIENT", -2, NameClient),
+            new("LOADED", 3, TakeLoad),
             new("WINDOW", 4, OpenWindow),
             new("FENCE", 3, FenceAsync),
             new("RECEIPT", 3, ReadReceiptAsync),
@@ -93,6 +94,7 @@ internal static class ProxyCommands
             NeedsLogin = !call.Client.Login.IsComplete,
             MaxValueBytes = sessions.Limits.CommandValueBytes.Most,
             TakesClientAddress = true,
+            ReportsLoads = true,
             Clients = call.Server.Report.ReadClients(call.Client.Login.IsComplete),
         };
         return Reply.String(report.ToJson());
@@ -119,6 +121,13 @@ internal static class ProxyCommands
                 _ => throw Errors.Syntax(),
             }
         );
+        return Reply.Ok;
+    }
+
+    /// <summary>Any client can send this, but it only decides about the saves of that same connection.</summary>
+    private static Reply TakeLoad(Call call)
+    {
+        LinkOf(call).NoteKnown(call.Client.Notes.Load = LoadReport.Parse(call.Arguments[2].Span));
         return Reply.Ok;
     }
 

@@ -48,13 +48,19 @@ internal static class StringCommands
         new("SETRANGE", 4, Keys.First, Operation.Write, SetRangeAsync, Traits.Unconditional),
     ];
 
-    private static async ValueTask<Reply> GetAsync(Call call) =>
-        Reply.StringOrNull(Call.OfType<StringValue>(await call.Transaction.ReadAsync(call.Key))?.Bytes);
+    private static async ValueTask<Reply> GetAsync(Call call)
+    {
+        var key = call.Key;
+        var value = Call.OfType<StringValue>(await call.Transaction.ReadAsync(key));
+        call.Transaction.NoteLoaded(key);
+        return Reply.StringOrNull(value?.Bytes);
+    }
 
     private static async ValueTask<Reply> GetExAsync(Call call)
     {
         var options = StringOptions.Parse(call, isSet: false);
         var value = await call.StringAsync(call.Key);
+        call.Transaction.NoteLoaded(call.Key);
         if (
             value is not null
             && (options.Persists && call.Transaction.ExpiryOf(call.Key) != 0 ? 0 : options.EndIn(call)) is { } end

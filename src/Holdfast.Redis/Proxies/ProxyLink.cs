@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Resp.Commands;
@@ -17,6 +18,9 @@ namespace Holdfast.Redis.Proxies;
 internal sealed class ProxyLink(string name, LinkInput input, ReceiptLog receipts) : Dialect
 {
     private Goodbye _goodbye = new(GoodbyeReason.Closing);
+
+    /// <summary>What the proxy knows of its client's page. A proxy that has never said so gets no reports.</summary>
+    private (bool TakesReports, SessionLoad? Load) _known;
 
     public string Name => name;
 
@@ -38,6 +42,16 @@ internal sealed class ProxyLink(string name, LinkInput input, ReceiptLog receipt
     public override bool HasCancelled => Fence.HasStoppedWrite || receipts.IsRefused;
 
     public override void NoteWritten(in Reply reply, bool isResp3) => receipts.NoteWritten(reply, isResp3);
+
+    public void NoteKnown(SessionLoad? load) => _known = (true, load);
+
+    public override void ReportLoad(SessionLoad? load, IBufferWriter<byte> output)
+    {
+        if (_known.TakesReports && load != _known.Load)
+        {
+            output.Write(LoadReport.ToPush(_known.Load = load));
+        }
+    }
 
     public override Change? ReceiptOf(IEnumerable<Reply> replies, bool isResp3, long nowMs) =>
         receipts.IsOpen ? receipts.PutOf(replies, isResp3, nowMs) : null;

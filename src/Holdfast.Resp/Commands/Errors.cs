@@ -110,6 +110,14 @@ internal static class Errors
     public static CommandException FlushTurnedOff() =>
         new("NOPERM FLUSHDB and FLUSHALL are turned off (redis.allow_flush)", Outcome.Forbidden, Refusal.FlushTurnedOff);
 
+    public static CommandException FlushOfSessions(int database) =>
+        new(
+            $"NOPERM database {database} has live sessions, so nothing was flushed. To log everybody out, run 'holdfast sessions end-all'. "
+                + "To let clients do that, set 'redis.allow_flush: true'",
+            Outcome.Forbidden,
+            Refusal.FlushOfSessions
+        );
+
     public static CommandException ForbiddenChannel(Caller caller, Rights missing) =>
         new(
             $"NOPERM this caller does not have the right to {AccessList.ToText(missing)} this channel",

@@ -55,6 +55,9 @@ internal sealed record InstanceReport(string Process, string Version)
     /// <summary>Whether it knows <see cref="ProxyProtocol.Client"/>. 0.4.0 does not.</summary>
     public bool TakesClientAddress { get; init; }
 
+    /// <summary>Whether it knows <see cref="LoadReport"/>. 0.7.0 does not.</summary>
+    public bool ReportsLoads { get; init; }
+
     /// <summary>0.4.0 does not tell.</summary>
     public ClientReport? Clients { get; init; }
 

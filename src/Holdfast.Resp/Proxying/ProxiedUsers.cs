@@ -41,7 +41,7 @@ internal static class ProxiedUsers
             [
                 .. all.SelectMany(one => one.SessionKeys)
                     .OrderByDescending(keys => keys.InUse)
-                    .DistinctBy(keys => (keys.Database, keys.Pattern)),
+                    .DistinctBy(keys => (keys.Database, keys.Pattern, keys.Framework)),
             ],
             Flushes =
             [

@@ -10,6 +10,7 @@ namespace Holdfast.Resp.Proxying;
 /// <para><c>PROXY PROBE</c> returns an <c>InstanceReport</c>. A proxy sends it ten times a second.</para>
 /// <para><c>PROXY RESET</c> prepares the link for another client.</para>
 /// <para><c>PROXY CLIENT [address]</c> names the client's IP address.</para>
+/// <para><c>PROXY LOADED text</c> says which session the client's page has found, and asks for a <c>LoadReport</c> of each change.</para>
 /// <para><c>PROXY FENCE name</c> writes the fence of a lost link.</para>
 /// <para><c>PROXY RECEIPT name</c> returns the last receipt of a lost link.</para>
 /// <para><c>PROXY WINDOW after until</c> grants the timestamps for the next writes.</para>

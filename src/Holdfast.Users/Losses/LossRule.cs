@@ -13,14 +13,8 @@ internal static class LossRule
     public static MassLoss? Find(IEnumerable<WatchedSession> sessions, long nowMs) =>
         Largest(
             from session in sessions
-            group session by (session.Shape.Database, session.Kind) into alike
-            let found = Find(new Population([.. alike], nowMs))
-            select found is null || alike.Key.Kind.Pages
-                ? found
-                : found with
-                {
-                    Doubt = "These keys may be no sessions. If they are, name their framework in sessions.frameworks.",
-                }
+            group session by (session.Shape.Database, session.Kind.Framework) into alike
+            select Find(new Population([.. alike], nowMs))
         );
 
     public static MassLoss? Largest(IEnumerable<MassLoss?> losses) =>

@@ -47,7 +47,7 @@ internal sealed class MissInquiry(IEntryStore store, KeyHistory history, FlushHi
     private async Task CheckAsync(List<WatchedSession> sessions, CancellationToken cancellationToken)
     {
         var nowMs = store.NowMs;
-        var recent = sessions.FindAll(one => one.Kind.Pages && nowMs - one.LastUseMs <= Spans.InUseMs);
+        var recent = sessions.FindAll(one => nowMs - one.LastUseMs <= Spans.InUseMs);
         var vanished = recent.Count(one => one.Loss is { HasVanished: true } loss && nowMs - loss.AtMs <= Spans.MinuteMs);
         if (vanished < Math.Max(MinVanished, MinVanishedShare * recent.Count))
         {

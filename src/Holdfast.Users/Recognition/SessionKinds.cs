@@ -1,22 +1,17 @@
 using Holdfast.Configuration;
 using Holdfast.Frameworks;
 using Holdfast.Sessions;
+using Holdfast.Transactions.Logouts;
 
 namespace Holdfast.Users.Recognition;
 
-/// <summary>Why a key counts as a session.</summary>
-/// <param name="Basis">As <see cref="SessionKeys.Basis"/>.</param>
-/// <param name="Pages">False if the loss of such keys is only a suspicion.</param>
-/// <param name="Suggestion">As <see cref="SessionKeys.Suggestion"/>.</param>
-internal sealed record KeyKind(string Basis, Framework? Framework, bool Pages, string? Suggestion = null)
+/// <summary>What the sessions of one application have in common.</summary>
+/// <param name="Framework">Null if it is unknown.</param>
+/// <param name="IsCertain">False if only a setting makes them sessions.</param>
+internal sealed record KeyKind(Framework? Framework, bool IsCertain, Protection Protection)
 {
-    public static KeyKind Guess { get; } =
-        new(
-            "likely",
-            null,
-            Pages: false,
-            "If these are sessions, name them with --framework NAME,prefix=PREFIX, or in sessions.key_prefixes."
-        );
+    /// <summary>For the keys of <c>sessions.key_prefixes</c> and <c>sessions.key_databases</c> that are no known sessions.</summary>
+    public static KeyKind OnlyWatched { get; } = new(Framework: null, IsCertain: false, Protection.None);
 }
 
 /// <summary>The keys of one database that have the same prefix, and random ids of the same length.</summary>
@@ -30,39 +25,29 @@ internal readonly record struct KeyShape(int Database, ulong Hash)
     }
 }
 
-/// <summary>Decides which keys are sessions. Thread-safe.</summary>
-internal sealed class SessionKinds(SessionKeyOptions options)
+/// <summary>Decides which keys the alarm watches: the recognized sessions, or those that its own settings list. Thread-safe.</summary>
+internal sealed class SessionKinds(SessionServiceOptions options, IEntryStore store)
 {
-    private readonly NamedKeys _named = new(options);
-    private long _noGuessUntilMs;
+    private readonly NamedKeys _watched = new(options.SessionKeys);
+    private readonly FinalLogouts _logouts = new(options.FinalLogout.Time, store);
 
-    /// <summary>Returns null for a key that is no session.</summary>
-    /// <param name="slides">Whether a client has found the key, and now gives it a new TTL.</param>
-    public KeyKind? Judge(in SessionKey key, bool slides, long nowMs)
+    /// <summary>Returns null for a key that is not watched.</summary>
+    public KeyKind? Judge(in SessionKey key, in ValueView value)
     {
-        var name = Databases.NameOf(key).Span;
-        var mayBeCache = FrameworkTable.IsUsualGuid(name);
-        if (!mayBeCache && _named.FindFramework(key) is { } named)
-        {
-            return new("setting", named, Pages: true);
-        }
-
-        if (KeyNames.SaysLock(name) || (_named.HasLists && !_named.IsListed(key)))
-        {
-            return null;
-        }
-
-        // If the operator has named frameworks, the default keys of another one may be those of a test site.
-        var (framework, hasNames) = (mayBeCache ? null : FrameworkTable.FindByDefaultKey(name), options.Frameworks.Count > 0);
-        var suggestion = framework?.Suggestion;
-        return _named.HasLists || (hasNames && LoginKeys.IsIndex(key)) ? new("setting", framework, Pages: true, suggestion)
-            : framework is not null || LoginKeys.IsIndex(key) ? new("certain", framework, Pages: !hasNames, suggestion)
-            : Guesses(nowMs) && (slides || KeyNames.SaysSession(name)) && KeyNames.HasRandomId(name) ? KeyKind.Guess
+        var (session, isListed) = (options.Recognizer.Recognize(key, value), _watched.IsListed(key));
+        return session is { } found && (!_watched.HasLists || isListed || found.IsNamed) ? KindOf(key, found)
+            : isListed && !KeyNames.SaysLock(Databases.NameOf(key).Span) ? KeyKind.OnlyWatched
             : null;
     }
 
-    /// <summary>Call this while several sessions are in use that are no guess. It lasts a day, so that a cache does not pass for them at night.</summary>
-    public void StopGuessing(long nowMs) => _noGuessUntilMs = nowMs + TimeSpan.MillisecondsPerDay;
+    /// <summary>As <see cref="Judge"/>, whatever the settings of the alarm say.</summary>
+    public KeyKind? Recognize(in SessionKey key, in ValueView value) =>
+        options.Recognizer.Recognize(key, value) is { } session ? KindOf(key, session) : null;
 
-    public bool Guesses(long nowMs) => nowMs >= _noGuessUntilMs;
+    private KeyKind KindOf(in SessionKey key, in RecognizedSession session) =>
+        new(
+            session.Framework == FrameworkTable.Unknown ? null : session.Framework,
+            session.IsCertain,
+            _logouts.ProtectionOf(key, session)
+        );
 }

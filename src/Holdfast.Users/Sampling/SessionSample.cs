@@ -23,7 +23,6 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
 
     // Bounds on what clients can make this class keep.
     private const int MaxKeyBytes = 256;
-    private const int MaxKinds = 10;
     private const int MaxTwins = 64;
 
     /// <summary>No sample survives a restore. So each cookie that arrives within this time counts as one that was in use.</summary>
@@ -33,6 +32,9 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
     private readonly ConcurrentDictionary<KeyShape, Twins> _twins = new();
     private readonly RecentKeys _recent = new();
     private volatile bool _hasTwins;
+
+    /// <summary>A miss has no value. So it gets the kind of the watched sessions whose keys have the same shape.</summary>
+    private volatile Dictionary<KeyShape, KeyKind> _kindsByShape = [];
 
     public long InUse { get; private set; }
 
@@ -44,9 +46,6 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
     public long Weight => _sessions.Weight;
 
     public IEnumerable<WatchedSession> Sessions => _sessions.Items;
-
-    /// <summary>The kinds of sessions in use, the commonest first.</summary>
-    public IReadOnlyList<SessionKeys> Keys { get; private set; } = [];
 
     /// <summary>The watched session with the same id, under any prefix and in any database.</summary>
     public WatchedSession? WithIdOf(in SessionKey key) => _sessions.Find(IdOf(key));
@@ -99,44 +98,31 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
         InUse = inUse;
     }
 
-    /// <summary>Forgets the sessions that are long unused, and lists the kinds of the others.</summary>
+    /// <summary>Forgets the sessions that are long unused, and notes the kinds of the others.</summary>
     /// <param name="isEnded">Whether the operator has ended a session.</param>
     public void Review(long nowMs, Predicate<WatchedSession> isEnded)
     {
-        var common = Sessions
-            .Where(one => one.IsInUse(nowMs))
-            .GroupBy(one => (one.Shape, one.Kind))
-            .Where(kind => kind.Count() >= Several)
-            .ToList();
-        if (common.Exists(kind => kind.Key.Kind != KeyKind.Guess))
-        {
-            kinds.StopGuessing(nowMs);
-            common.RemoveAll(kind => kind.Key.Kind == KeyKind.Guess);
-        }
-
         // The rules compare the last minutes with as many before them. But a session that has moved makes room for its new key.
         _sessions.Prune(one =>
-            Math.Abs(nowMs - one.LastUseMs) > (one.Loss?.Elsewhere is null ? 2 : 1) * Spans.InUseMs
-            || (one.Kind == KeyKind.Guess && !kinds.Guesses(nowMs))
-            || isEnded(one)
+            Math.Abs(nowMs - one.LastUseMs) > (one.Loss?.Elsewhere is null ? 2 : 1) * Spans.InUseMs || isEnded(one)
         );
         _twins
             .Keys.Except(Sessions.Select(one => one.Loss?.Elsewhere?.Shape ?? default))
             .ToList()
             .ForEach(shape => _twins.TryRemove(shape, out _));
         _hasTwins = !_twins.IsEmpty;
-        Keys =
-        [
-            .. from kind in common.OrderByDescending(kind => kind.Count()).Take(MaxKinds)
-            let pattern = KeyNames.PatternOf([.. kind.Select(one => one.Key)])
-            select new SessionKeys(kind.Key.Shape.Database, pattern, Weight * kind.Count(), kind.Key.Kind.Basis)
-            {
-                Suggestion = kind.Key.Kind.Suggestion,
-            },
-        ];
+        _kindsByShape = Sessions.DistinctBy(one => one.Shape).ToDictionary(one => one.Shape, one => one.Kind);
     }
 
     private ulong IdOf(in SessionKey key) => KeyNames.HashOfId(Databases.NameOf(key).Span, seed);
+
+    private KeyKind? KindOf(in SessionKey key, in KeyUse use) =>
+        kinds.Judge(key, use.Value)
+        ?? (
+            use is { Read: KeyRead.Miss, Value.Shape: ValueShape.Unknown }
+                ? _kindsByShape.GetValueOrDefault(KeyShape.Of(key))
+                : null
+        );
 
     private void NoteTwin(WatchedSession watched, in SessionKey twin, in KeyUse use, IRequester client, long nowMs)
     {
@@ -166,7 +152,7 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
                 ? restoredAtMs - Spans.StepMs - 1
             : isFound ? nowMs
             : null;
-        if (sinceMs is null || kinds.Judge(key, slides: isFound && use.GivesTtl, nowMs) is not { } kind)
+        if (sinceMs is null || KindOf(key, use) is not { } kind)
         {
             return null;
         }

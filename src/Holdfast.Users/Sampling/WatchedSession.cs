@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Frameworks;
 using Holdfast.Sessions;
 using Holdfast.Users.Recognition;
 
@@ -18,7 +19,12 @@ internal sealed record LostRead(long BeganMs, long EndedMs, bool IsProxied);
 /// <param name="key">Its bytes belong to this object.</param>
 internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUseMs)
 {
+    /// <summary>To look for the user in a larger value would hold up the other clients of a socket thread.</summary>
+    private const int MaxReadBytes = 16 * 1024;
+
     private long _size;
+    private bool _hasUser;
+    private long? _lostUserAtMs;
     private long _missedAtMs;
     private long _expiresAtMs;
     private int _pauses;
@@ -65,6 +71,9 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
 
     public bool HadLongTtl { get; private set; }
 
+    /// <summary>True if a read has found it without a TTL, and no command has given it one since.</summary>
+    public bool NeverExpires => _expiresAtMs == 0 && LastClient is not null;
+
     public LostRead? LostRead { get; set; }
 
     /// <summary>A miss that the history has not yet explained.</summary>
@@ -79,9 +88,13 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
     public bool IsInUse(long nowMs) =>
         IsLive && !(Loss is { Elsewhere: not null } loss && LastHitMs <= loss.AtMs) && nowMs - LastUseMs <= Spans.InUseMs;
 
+    /// <summary>Whether a save before this time has removed its user, and no delete has followed. Such a logout cannot be final.</summary>
+    public bool HasLostUserBefore(long timeMs) => _lostUserAtMs <= timeMs;
+
     [MethodImpl(MethodImplOptions.Synchronized)]
     public void Note(in KeyUse use, string client, long nowMs)
     {
+        NoteUser(use, nowMs);
         if (use.Read == KeyRead.Hit)
         {
             SecondPageMs ??= nowMs - FirstUseMs >= Spans.PageMs ? nowMs : null;
@@ -183,6 +196,25 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
     /// <remarks>A fast user's next page can come within <see cref="Spans.PageMs"/>. So a page lasts at most a quarter of the usual pause.</remarks>
     private bool IsOfSamePage(long earlierMs, long laterMs) =>
         laterMs - earlierMs < (_pauses == 0 ? Spans.PageMs : Math.Min(Spans.PageMs, PauseUntil(laterMs) / 4));
+
+    /// <summary>A login and a logout both change the size of the value, so no other use needs a look.</summary>
+    private void NoteUser(in KeyUse use, long nowMs)
+    {
+        if (use.Read == KeyRead.Miss || use.Write is KeyWrite.Delete or KeyWrite.Rename)
+        {
+            (_hasUser, _lostUserAtMs) = (false, null);
+        }
+        else if (
+            use is { Size: > 0 and <= MaxReadBytes, IsStoppedSave: false }
+            && use.Size != _size
+            && kind.Framework is { } framework
+        )
+        {
+            var hadUser = _hasUser;
+            _hasUser = new RecognizedSession(framework, kind.IsCertain, use.Value).ReadUser() is not null;
+            _lostUserAtMs = hadUser && !_hasUser && use.Write == KeyWrite.Save && use.Size < _size ? nowMs : _lostUserAtMs;
+        }
+    }
 
     private void NoteMiss(ExpiredEntry? expired, ExpiredEntry? expected, long nowMs)
     {

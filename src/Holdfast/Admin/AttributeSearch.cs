@@ -11,37 +11,49 @@ namespace Holdfast.Admin;
 /// <summary>Chooses the keys that <c>sessions end --attribute</c> reads, and the format of each.</summary>
 /// <param name="takesAllKeys">True if the operator has chosen the keys by their start.</param>
 /// <param name="logins">The user's logins of Holdfast.AspNetCore; null unless the query is about a user.</param>
-internal sealed class AttributeSearch(SessionKeyOptions options, AttributeQuery query, bool takesAllKeys, LoginChoice? logins)
+internal sealed class AttributeSearch(SessionService service, AttributeQuery query, bool takesAllKeys, LoginChoice? logins)
 {
-    private readonly NamedKeys _named = new(options);
+    private readonly NamedKeys _listed = new(service.SessionKeys);
 
-    /// <summary>Without a setting, the default keys of every framework are sessions.</summary>
-    private readonly List<NamedFramework> _frameworks = options is { Frameworks: [], Prefixes: [], Databases: [] }
-        ? [.. FrameworkTable.All.Select(row => new NamedFramework(row))]
-        : [.. options.Frameworks];
+    /// <summary>After a break-in, a missed session is worse than a needless look. So the search also takes ids that a site makes itself.</summary>
+    private readonly List<NamedFramework> _frameworks =
+    [
+        .. service.SessionKeys.Frameworks,
+        .. FrameworkTable.All.OrderBy(row => row.UnmistakableId is null).Select(row => new NamedFramework(row)),
+    ];
+
+    /// <summary>The keys that it has taken for sessions so far.</summary>
+    public long Examined { get; private set; }
 
     public static async Task<AttributeSearch> CreateAsync(SessionService service, EndRequest request, int[] databases)
     {
         var query = AttributeQuery.Parse(request.Attribute!)!;
         var isUser = query.Name == AttributeQuery.User;
         var logins = isUser ? await LoginChoice.OfUserAsync(service, query.Value, siteName: null, databases) : null;
-        return new(service.SessionKeys, query, takesAllKeys: request.Prefix is not null, logins);
+        return new(service, query, takesAllKeys: request.Prefix is not null, logins);
     }
 
-    public bool IsSession(SessionKey key) => LoginKeys.IsIndex(key) ? logins is not null : FormatOf(key) is not null;
+    public bool MayBeSession(SessionKey key) =>
+        LoginKeys.IsIndex(key) ? logins is not null : service.Recognizer.MayBeSession(key) || FormatByKey(key) is not null;
 
     /// <remarks>The package encrypts its logins, but derives the name of their key from the user's id.</remarks>
-    public ValueTask<Fit> JudgeAsync(SessionKey key, EntryValue value) =>
-        !LoginKeys.IsIndex(key) ? SessionSearch.JudgeAsync(value, query, FormatOf(key)!)
-        : logins!.Obstacle is not null ? new(Fit.Unknown)
-        : new(logins.Logins.Any(login => login.Key.Equals(key)) ? Fit.Yes : Fit.No);
-
-    private SessionFormat? FormatOf(SessionKey key)
+    public ValueTask<Fit> JudgeAsync(SessionKey key, EntryValue value)
     {
-        var name = Databases.NameOf(key);
-        return KeyNames.SaysLock(name.Span) || LoginKeys.IsSiteList(key) ? null
-            : _frameworks.Find(named => named.MayHave(key)) is { } found ? found.Framework.Format
-            : !takesAllKeys && !_named.IsListed(key) ? null
-            : FrameworkTable.All.FirstOrDefault(row => row.HasKeyUnderAnyPrefix(name.Span))?.Format ?? FrameworkTable.AnyFormat;
+        if ((service.Recognizer.Recognize(key, ValueView.Of(value))?.Framework.Format ?? FormatByKey(key)) is not { } format)
+        {
+            return new(Fit.No);
+        }
+
+        Examined++;
+        return !LoginKeys.IsIndex(key) ? SessionSearch.JudgeAsync(value, query, format)
+            : logins!.Obstacle is not null ? new(Fit.Unknown)
+            : new(logins.Logins.Any(login => login.Key.Equals(key)) ? Fit.Yes : Fit.No);
     }
+
+    /// <summary>For a key that is no certain session. Returns null unless its prefix says that it may be one.</summary>
+    private SessionFormat? FormatByKey(SessionKey key) =>
+        KeyNames.SaysLock(Databases.NameOf(key).Span) || LoginKeys.IsSiteList(key)
+            ? null
+            : _frameworks.Find(named => named.MayHave(key))?.Framework.Format
+                ?? (takesAllKeys || _listed.IsListed(key) ? FrameworkTable.AnyFormat : null);
 }

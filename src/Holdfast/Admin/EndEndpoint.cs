@@ -29,7 +29,6 @@ internal sealed partial class EndEndpoint(
     private readonly SessionEnder _ender = new(service);
     private long _examined;
     private long _matched;
-    private bool _stopsSaves = true;
 
     public static AdminEndpoint Create(SessionService service, UserWatch users, Mover mover) => new("POST", Path, async context =>
         {
@@ -152,9 +151,9 @@ internal sealed partial class EndEndpoint(
                 .Keys.Select(listed => listed.Key)
                 .Where(key => Databases.NameOf(key).Span.StartsWith(prefix))
                 .ToList();
-            keys.RemoveAll(key => attributes?.IsSession(key) is false);
-            _examined += keys.Count;
+            keys.RemoveAll(key => attributes?.MayBeSession(key) is false);
             await TakeAsync(test is null ? keys : await _ender.FindAsync(keys, test));
+            _examined = attributes?.Examined ?? _examined + keys.Count;
             (searched, unlisted) = (searched + page.Keys.Count, unlisted + page.Unlisted);
             next = page.Cursor == 0 ? After(next.Database) : next with { Cursor = page.Cursor };
         }
@@ -181,22 +180,16 @@ internal sealed partial class EndEndpoint(
     {
         matches.RemoveAll(LoginKeys.IsSiteList); // it is no session
         _matched += matches.Count;
-        _stopsSaves &=
-            service.Tombstones.AreAtomic || matches.TrueForAll(key => service.Tombstones.IsFinal(key) || LoginKeys.IsIndex(key));
         return request.Ends ? _ender.EndAsync(matches) : Task.CompletedTask;
     }
 
     private Task AnswerAsync(long searched, long unlisted, SearchPosition? next) =>
         AdminHttp.AnswerAsync(
             context,
-            new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _stopsSaves)
+            new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _ender.StopsSaves)
             {
                 Examined = _examined,
                 Unjudged = _ender.Unjudged,
-                FrameworksWithoutKeys =
-                    next is null && request is { Attribute: not null, Database: null, Prefix: null }
-                        ? [.. service.SessionKeys.Frameworks.Where(named => named.LacksKeys).Select(named => $"{named}")]
-                        : null,
             },
             AdminJson.Default.EndStep
         );

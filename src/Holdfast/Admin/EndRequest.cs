@@ -62,7 +62,4 @@ internal sealed record EndStep(long Searched, long Matched, long Unlisted, long 
 
     /// <summary>The sessions of which a search for an attribute could not tell whether they match.</summary>
     public long Unjudged { get; init; }
-
-    /// <summary>After the last step of a search of all sessions for an attribute: the named frameworks that have no key at all.</summary>
-    public IReadOnlyList<string>? FrameworksWithoutKeys { get; init; }
 }

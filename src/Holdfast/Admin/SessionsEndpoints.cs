@@ -3,6 +3,7 @@ using Holdfast.Move;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions;
+using Holdfast.Transactions.Ending;
 using Holdfast.Users;
 
 namespace Holdfast.Admin;
@@ -100,7 +101,7 @@ internal static partial class SessionsEndpoints
 
     private static async Task<AdminError?> FlushAsync(SessionService service, int[] databases)
     {
-        var outcome = await service.FlushAsync(databases);
+        var outcome = await OperatorFlush.RunAsync(service, databases);
         if (outcome == Outcome.Done)
         {
             return null;

@@ -55,11 +55,6 @@ internal sealed class StatusReader(
                 .. StorageFindings.OfHiddenDatabases(count, service.DatabaseCount),
                 .. ListingFindings.Of(names?.Report, NamesPreviousKey),
                 .. ClientFindings.OfUsers(users),
-                .. FrameworkFindings.Of(
-                    service.SessionKeys.Frameworks,
-                    users,
-                    service.Tombstones.Final.FindNotFinal(service.Store.NowMs)
-                ),
                 .. clients.FindRefused(),
                 .. PeerFindings.Of(instances),
                 .. FindConfigurationProblems(),

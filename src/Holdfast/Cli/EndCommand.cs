@@ -138,7 +138,6 @@ internal static partial class EndCommand
             {
                 Examined = total.Examined + step.Examined,
                 Unjudged = total.Unjudged + step.Unjudged,
-                FrameworksWithoutKeys = step.FrameworksWithoutKeys,
             };
             if (total.Next is null)
             {
@@ -158,7 +157,7 @@ internal static partial class EndCommand
         if (!total.StopsSaves)
         {
             terminal.Error.WriteLine(
-                "warning: on this storage, a page that is under way can save its session again. Set sessions.final_logout for these keys."
+                "warning: on this storage, a page that is under way can save such a key again. Add their prefix to sessions.final_logout_prefixes."
             );
         }
 
@@ -178,13 +177,9 @@ internal static partial class EndCommand
                     + "For the logins of Holdfast.AspNetCore, use --user. "
                     + "A session is also left if it has this value in 'user', but the framework's login names somebody else. "
                     + "To find out which application has these sessions, search again with --database or --starting-with.",
-            total is { Examined: > 0, FrameworksWithoutKeys: [_, ..] unused }
-                ? $"no key fits '{string.Join("' or '", unused)}' of sessions.frameworks. If that application has sessions, "
-                    + "they were not searched: correct its prefix or database, or search them with --starting-with."
-                : null,
             total.Matched > 0 ? null
             : request.Attribute is not null && total.Examined == 0
-                ? "no key has the form of a session. Name the framework and its prefix in sessions.frameworks, or add --starting-with."
+                ? "Holdfast has recognized no key as a session. Add --starting-with and the prefix of your sessions."
             : request.Attribute is not null
                 ? "no session has this attribute with this value. Check both. A name within an object is written as in user.id."
             : request.User is not null

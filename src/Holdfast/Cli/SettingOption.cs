@@ -64,8 +64,8 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             new("--framework")
             {
                 Description =
-                    "Names your framework, such as django, so that its logouts are final. Repeat it for several. "
-                    + "With your own key prefix or database, write express,prefix=shop:,database=1.",
+                    "Names sessions that Holdfast cannot recognize, such as encrypted ones: express,prefix=shop:,database=1. "
+                    + "Repeat it for several.",
                 HelpName = "NAME",
                 Arity = ArgumentArity.OneOrMore,
                 CustomParser = given => string.Join(',', given.Tokens.Select(token => token.Value)),

@@ -76,18 +76,6 @@ internal static class SetupCommand
                 """,
                 Style.Plain
             );
-            var logouts = SiteSettings
-                .FrameworksIn(files.ReadWhole(SiteSettings.FileName)!)
-                .Select(one => $"{one.DescribeLogouts()}.");
-            foreach (
-                var line in logouts.DefaultIfEmpty(
-                    "No framework is named, so a slow page can undo a logout. Add --framework NAME."
-                )
-            )
-            {
-                terminal.Output.WriteLine(line, Style.Plain);
-            }
-
             return ExitCode.Success;
         }
         catch (Exception failure)

@@ -254,12 +254,13 @@ internal static class StatusCommand
         console.WriteLine(Invariant($"users          sessions in use: {qualifier}{users.InUse:N0}"));
         foreach (var keys in users.SessionKeys)
         {
+            var framework = keys.Framework is null ? "" : $"{keys.Framework}, ";
             console.WriteLine(
-                Invariant($"session keys   {keys.Pattern} in database {keys.Database}: {keys.InUse:N0} ({keys.Basis})")
+                Invariant($"application    {framework}{keys.Pattern} in database {keys.Database}: {keys.InUse:N0} in use")
             );
-            if (keys.Suggestion is { } suggestion)
+            if (keys.Summary is { } summary)
             {
-                console.WriteLine($"               {suggestion}");
+                console.WriteLine($"               {summary}");
             }
         }
 

@@ -10,6 +10,8 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ReadBudget budget)
     public ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer = null)
         : this(bytes, outer?.Budget ?? new(bytes.Length)) { }
 
+    public static ReadOnlySpan<byte> GzipStart => [0x1F, 0x8B];
+
     public ReadBudget Budget => budget;
 
     public int Position { get; private set; }
@@ -69,11 +71,15 @@ internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ReadBudget budget)
         return item;
     }
 
-    /// <summary>Returns a reader for the rest, which zlib has compressed. The budget pays for each buffer before it exists.</summary>
+    /// <summary>Returns a reader for the rest, which zlib or gzip has compressed. The budget pays for each buffer before it exists.</summary>
     public ByteReader Inflate()
     {
         const int FirstBufferBytes = 4 << 10;
-        using ZLibStream packed = new(new MemoryStream(Take(Rest.Length).ToArray()), CompressionMode.Decompress);
+        var isGzip = Rest.StartsWith(GzipStart);
+        MemoryStream rest = new(Take(Rest.Length).ToArray());
+        using Stream packed = isGzip
+            ? new GZipStream(rest, CompressionMode.Decompress)
+            : new ZLibStream(rest, CompressionMode.Decompress);
         byte[] plain = [];
         var length = 0;
         try

@@ -35,6 +35,13 @@ internal sealed class PhpItems(ByteReader reader)
         return session;
     }
 
+    /// <summary>Returns the bytes of a serialized string.</summary>
+    public static ReadOnlyMemory<byte> ReadString(ByteReader reader)
+    {
+        reader.Skip("s:"u8);
+        return new PhpItems(reader).ReadQuoted(";"u8);
+    }
+
     /// <summary>Symfony stores its login as a string with a serialized object.</summary>
     private static Item ReadText(ReadOnlyMemory<byte> text, ByteReader outer) =>
         text.Span is [(byte)'a' or (byte)'O', (byte)':', >= (byte)'0' and <= (byte)'9', .., (byte)'}']

@@ -37,6 +37,17 @@ internal sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
             return reader.IsAtEnd ? null : inner?.Read(reader);
         });
 
+    /// <summary>Magento's handler puts <c>:gz:</c> before a compressed session.</summary>
+    public static Serializer Magento { get; } =
+        new("PHP's `serialize`, also with gzip", reader => ReadPhp(reader, isCompressed: reader.TrySkip(":gz:"u8)));
+
+    /// <summary>phpredis serializes the text of Moodle's session once more.</summary>
+    public static Serializer Moodle { get; } = new("PHP's `serialize`, also with gzip", reader =>
+        {
+            ByteReader text = new(PhpItems.ReadString(reader), reader);
+            return ReadPhp(text, isCompressed: text.Rest.StartsWith(ByteReader.GzipStart));
+        });
+
     /// <summary>Returns null unless all of the value has this format, and the budget suffices to read it.</summary>
     /// <param name="outer">The reader of the value that contains this one. Without it, the value gets its own budget.</param>
     public Item? TryRead(ReadOnlyMemory<byte> value, ByteReader? outer = null) =>
@@ -62,6 +73,8 @@ internal sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
             return null;
         }
     }
+
+    private static Item ReadPhp(ByteReader reader, bool isCompressed) => PhpItems.Read(isCompressed ? reader.Inflate() : reader);
 
     private static Item? ReadAspNetCore(ByteReader reader)
     {

@@ -7,8 +7,9 @@ namespace Holdfast.Transactions.Committing;
 
 /// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
 /// <remarks>The guards are conditions of that call. The commit reads the tombstones themselves only after a conflict.</remarks>
+/// <param name="own">As <see cref="Transaction.OwnChange"/>.</param>
 /// <param name="pages">Null for a transaction without paged collections.</param>
-internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, TransactionPages? pages)
+internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, Change? own, TransactionPages? pages)
     : Commit(request, plan)
 {
     /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
@@ -21,14 +22,26 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private bool LeavesTombstones => Array.Exists(Guards, static guard => guard.Leaves is not null);
 
-    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict) =>
-        afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones
+    private bool SavesSession => Array.Exists(Guards, IsOfSessionSave);
+
+    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
+    {
+        Ended = SavesSession ? Service.Tombstones.Ended : Ended;
+        return afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones || !Ended.IsEmpty
             ? SendWithCareAsync(afterConflict)
             : Request.Calls.CommitAsync(ListChanges(records: null));
+    }
+
+    private static bool IsOfSessionSave(TombstoneGuard guard) => guard is { Writes: [_], IsFinal: true };
 
     private async ValueTask<WriteResult> SendWithCareAsync(bool afterConflict)
     {
-        if (afterConflict && !await TryObeyAsync(static _ => true))
+        if (afterConflict && SavesSession)
+        {
+            Ended = Service.Tombstones.Ended = await EndedLists.ReadAsync(Request.Calls);
+        }
+
+        if ((afterConflict || !Ended.IsEmpty) && !await TryObeyAsync(guard => afterConflict || IsOfSessionSave(guard)))
         {
             return WriteResult.Exists;
         }
@@ -91,12 +104,18 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private Change[] ListChanges(List<Change>? records)
     {
-        var changes = BuildChanges(spare: receipts.Length + Guards.Length + (records?.Count ?? 0));
+        var ofEndAll = own ?? (SavesSession ? Ended.ToCheck() : null);
+        var changes = BuildChanges(spare: receipts.Length + (records?.Count ?? 0) + (ofEndAll is null ? 0 : 1) + Guards.Length);
         receipts.AsSpan().CopyTo(changes.AsSpan(Flushed.Length + Slots.Length));
         records?.CopyTo(changes, Flushed.Length + Slots.Length + receipts.Length);
+        if (ofEndAll is { } change)
+        {
+            changes[^(Guards.Length + 1)] = change;
+        }
+
         for (var index = 1; index <= Guards.Length; index++)
         {
-            changes[^index] = Guards[^index].ToChange(Service.Tombstones.FinalTtl);
+            changes[^index] = Guards[^index].ToChange();
         }
 
         if (pages is not null)

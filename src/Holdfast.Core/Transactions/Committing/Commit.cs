@@ -1,5 +1,5 @@
+using Holdfast.Frameworks;
 using Holdfast.Sessions;
-using Holdfast.Telemetry.Prefixes;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Requests;
 
@@ -17,6 +17,9 @@ internal abstract class Commit(Request request, in CommitPlan plan)
 
     /// <summary>The plan's guards. After a read, each guard also has the tombstone that was found.</summary>
     protected TombstoneGuard[] Guards { get; set; } = plan.Guards;
+
+    /// <summary>The lists of <c>sessions end-all</c> that the saves of sessions obey.</summary>
+    protected EndedLists Ended { get; set; } = EndedLists.None;
 
     protected Request Request => request;
 
@@ -39,7 +42,8 @@ internal abstract class Commit(Request request, in CommitPlan plan)
             if (
                 guard is { Writes: [var write], IsFinal: true }
                 && !write.Order.Has(Intent.Create | Intent.MoveTo)
-                && Service.Tombstones.Unsaved.Contains(guard.Key)
+                && Service.Tombstones.Unsaved.Find(guard.Key) is { } unsaved
+                && IsStopped(write, unsaved)
             )
             {
                 write.DroppedBy = TombstoneKind.Final;
@@ -51,6 +55,10 @@ internal abstract class Commit(Request request, in CommitPlan plan)
 
     /// <inheritdoc cref="SendAsync"/>
     protected abstract ValueTask<WriteResult> SendChangesAsync(bool afterConflict);
+
+    /// <summary>Whether a final tombstone drops a write.</summary>
+    protected bool IsStopped(KeySlot save, Tombstone final) =>
+        Service.Tombstones.Final.Stops(final, save.Session!.Value, save.LoadedAtMs);
 
     protected Verdict Judge(KeySlot save, Tombstone tombstone)
     {
@@ -86,12 +94,18 @@ internal abstract class Commit(Request request, in CommitPlan plan)
         foreach (var (index, place) in places.Index())
         {
             var guard = Guards[place] = Guards[place].After(read.Entries[index], nowMs);
-            foreach (var write in guard.Found is null || guard.IsRemoved ? [] : guard.Writes)
+            if (guard.IsFinal)
+            {
+                Guards[place] = guard is { Writes: [var save], IsRemoved: false } ? await ObeyFinalAsync(guard, save) : guard;
+                continue;
+            }
+
+            foreach (var write in guard.Found is null ? [] : guard.Writes)
             {
                 var verdict = Judge(write, guard.Found!.Value);
-                if (verdict == Verdict.Drop && !(guard.IsFinal && await IsOfGuestAsync(write)))
+                if (verdict == Verdict.Drop)
                 {
-                    write.DroppedBy = guard.Found.Value.Kind;
+                    write.DroppedBy ??= guard.Found.Value.Kind;
                 }
                 else if (verdict == Verdict.Refuse)
                 {
@@ -136,16 +150,22 @@ internal abstract class Commit(Request request, in CommitPlan plan)
         return changes;
     }
 
-    /// <summary>Call this after a final tombstone was found. Only a store that writes it together with the delete can tell.</summary>
-    private async ValueTask<bool> IsOfGuestAsync(KeySlot save)
+    /// <summary>Drops a save if a final logout stops it. Returns the guard that the commit then needs.</summary>
+    private async ValueTask<TombstoneGuard> ObeyFinalAsync(TombstoneGuard guard, KeySlot save)
     {
-        if (!Service.Tombstones.AreAtomic || Service.Tombstones.Final.FindReadOfGuest(save) is not { } checksum)
+        var list = await Ended.FindAsync(request.Calls, save.Key);
+        if (Tombstones.Latest(guard.Found, list) is not { } tombstone)
         {
-            return false;
+            return guard;
         }
 
-        var read = await request.Calls.ReadManyAsync([save.Key], static (_, _) => true);
-        using var stored = read.Entries[0]?.Value;
-        return stored is not null && Checksum.Of(stored.ToMemory().Span) == checksum;
+        // One of the clients may be a slow page, and another the next login.
+        if (save is { IsShared: true, Session.Reuse: not IdReuse.Never })
+        {
+            throw new AttemptException(new Attempt.MustSplit());
+        }
+
+        save.DroppedBy = IsStopped(save, tombstone) ? TombstoneKind.Final : save.DroppedBy;
+        return save.DroppedBy is null ? guard.AfterReuse(tombstone, list) : guard;
     }
 }

@@ -22,7 +22,7 @@ internal readonly record struct CommitPlan(CommitStep Step, Changes Changes)
     /// <summary>The tombstones that the commit checks or leaves.</summary>
     public TombstoneGuard[] Guards { get; private init; } = [];
 
-    /// <summary>The first rule that applies decides. This function does no I/O, reads no clock, and changes nothing.</summary>
+    /// <summary>The first rule that applies decides. This function does no I/O, reads no clock, and changes no value.</summary>
     /// <exception cref="Operations.OperationException">The changes need more than the store offers.</exception>
     public static CommitPlan For(Transaction transaction, in CommitFacts facts)
     {
@@ -61,6 +61,11 @@ internal readonly record struct CommitPlan(CommitStep Step, Changes Changes)
     {
         var (service, slots) = (transaction.Service, transaction.UsedSlots());
         CommitNeeds.Check(service.Store, slots, transaction.Relaxation);
+        foreach (var slot in slots)
+        {
+            slot.Recognize(service.Recognizer);
+        }
+
         if ((facts.Done & Preparations.Pages) == 0 && TransactionPages.MustSave(slots, service.Pages))
         {
             return new(CommitStep.SavePages, changes) { Slots = slots };

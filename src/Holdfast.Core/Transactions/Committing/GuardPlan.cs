@@ -81,7 +81,9 @@ internal ref struct GuardPlan
     private void AddKey(KeySlot slot, bool checksWrite, int keys)
     {
         // The last change of the key decides. So a delete and a write in one transaction are a write.
-        var (order, isFinal) = (slot.Order, _tombstones.Final.AppliesTo(slot));
+        var (order, arrival) = (slot.Order, _facts.Clocks.ArrivalOf(slot.Order.Arrival.Latest));
+        var logout = slot.FinalLogout is { Protection: not Protection.LaterDelete } ? slot.FinalLogout : null;
+        var isFinal = logout is not null || _tombstones.Final.Concern(slot, arrival.NowMs);
         var isTimed = checksWrite || order.Leaves is not null;
         if (!isTimed && !isFinal)
         {
@@ -90,7 +92,6 @@ internal ref struct GuardPlan
 
         // The keys of a commit are usually alike, and of one database.
         _guards = _count > 0 ? _guards : new TombstoneGuard[(keys * (isTimed && isFinal ? 2 : 1)) + (checksWrite ? 1 : 0)];
-        var arrival = _facts.Clocks.ArrivalOf(order.Arrival.Latest);
         if (isTimed)
         {
             var lookBackMs =
@@ -108,7 +109,15 @@ internal ref struct GuardPlan
         if (isFinal)
         {
             var key = Tombstones.FinalKeyOf(slot.Key);
-            Add(slot.IsLogout ? new(key, [], arrival) { Leaves = TombstoneKind.Final } : new(key, slot.Alone, arrival));
+            Add(
+                logout is null
+                    ? new(key, slot.Alone, arrival)
+                    : new(key, [], arrival)
+                    {
+                        Leaves = TombstoneKind.Final,
+                        FinalUntilMs = arrival.NowMs + (long)logout.Ttl.TotalMilliseconds,
+                    }
+            );
         }
     }
 

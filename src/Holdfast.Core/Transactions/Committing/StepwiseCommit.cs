@@ -79,9 +79,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
     /// <summary>A tombstone can be written twice, so a failure leaves nothing in doubt.</summary>
     private async ValueTask<WriteResult> SendAsync(Predicate<TombstoneGuard> isDue)
     {
-        var changes = Array
-            .FindAll(Guards, isDue)
-            .Select(guard => guard.ToChange(Service.Tombstones.FinalTtl) with { Condition = Condition.Always });
+        var changes = Array.FindAll(Guards, isDue).Select(guard => guard.ToChange() with { Condition = Condition.Always });
         return changes.ToArray() is [_, ..] due ? await Request.Calls.CommitAsync(due) with { Resolve = null } : WriteResult.Ok;
     }
 
@@ -143,8 +141,9 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
                 : Array.FindAll(Guards, guard => guard is { IsFinal: true, Writes: [{ DroppedBy: null }] })
         )
         {
-            var step = await ReadAsync(guard.Key);
-            if (step.Status == StoreStatus.Ok)
+            var read = await Request.Calls.ReadAsync(guard.Key);
+            var step = read.Result;
+            if (guard.After(read.Entry, nowMs: 0).Found is { } tombstone && IsStopped(guard.Writes[0], tombstone))
             {
                 step = await Request.Calls.CommitAsync([new(ChangeKind.Delete, guard.Writes[0].Key)]);
                 guard.Writes[0].DroppedBy = step.Status == StoreStatus.Ok && written.Resolve is null ? TombstoneKind.Final : null;

@@ -19,6 +19,9 @@ internal sealed class SessionEnder(SessionService service)
 
     public long Ended { get; private set; }
 
+    /// <summary>False if a page that is under way can save one of the ended keys again.</summary>
+    public bool StopsSaves { get; private set; } = true;
+
     /// <inheritdoc cref="SessionSearch" path="/param"/>
     public async Task<List<SessionKey>> FindAsync(
         IEnumerable<SessionKey> keys,
@@ -66,7 +69,9 @@ internal sealed class SessionEnder(SessionService service)
         )
         {
             await Task.Yield();
-            var outcome = await new OperatorLogout(service, some) { Origin = Origins.OperatorByChoice }.ServeAsync();
+            OperatorLogout logout = new(service, some) { Origin = Origins.OperatorByChoice };
+            var outcome = await logout.ServeAsync();
+            StopsSaves &= service.Tombstones.AreAtomic || logout.IsFinal;
             Ended += outcome == Outcome.Done ? some.Length : throw OperationException.StorageFailed(outcome);
         }
     }

@@ -1,107 +1,96 @@
-using System.Text;
-using Holdfast.Configuration;
 using Holdfast.Frameworks;
-using Holdfast.Observing;
 using Holdfast.Sessions;
-using Holdfast.Telemetry.Prefixes;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>Decides which deletes are final logouts, and which writes those drop. This class does no I/O. Thread-safe.</summary>
-/// <remarks>
-/// Under <c>sessions.final_logout_prefixes</c>, all are. For a named framework, no login may be dropped, so the answer depends on
-/// whether the framework can use the id again.
-/// </remarks>
-internal sealed class FinalLogouts(FinalLogoutOptions options, IEnumerable<NamedFramework> frameworks)
+/// <summary>What stops the saves that follow a session's logout.</summary>
+internal enum Protection : byte
 {
-    /// <summary>The status reports a logout that could not be final for so long.</summary>
-    private const long ReportMs = TimeSpan.MillisecondsPerHour;
+    /// <summary>Nothing does, because a late save cannot be told from the next login.</summary>
+    None,
 
-    private readonly byte[][] _prefixes = [.. options.Prefixes.Select(Encoding.UTF8.GetBytes)];
-    private readonly NamedFramework[] _named = [.. frameworks.Where(one => one.Framework.AllowsFinalLogouts)];
-    private readonly NamedFramework[] _reusing =
-    [
-        .. frameworks.Where(one => one.Framework is { AllowsFinalLogouts: true, Reuse: not IdReuse.Never }),
-    ];
-    private volatile NotFinal? _lastNotFinal;
+    /// <summary>The logout leaves a tombstone, and each save looks for it.</summary>
+    Tombstone,
 
-    public TimeSpan Ttl { get; } = options.Time > TimeSpan.Zero ? options.Time : FinalLogoutOptions.TimeOfFrameworks;
+    /// <summary>On Kask's table, the delete gets a timestamp in the future. Cassandra then discards each write until that time.</summary>
+    LaterDelete,
 
-    /// <summary>Whether a named framework can use an id again. Otherwise nobody needs to call <see cref="NoteRead"/> or <see cref="NoteCheck"/>.</summary>
-    public bool NeedsReads => _reusing.Length > 0;
+    /// <summary>On Kask's table, each look costs two reads. So only the save of a slow page looks for the tombstone.</summary>
+    TombstoneForSlowPages,
+}
 
-    /// <summary>Whether a key can have a final tombstone.</summary>
-    public bool Covers(in SessionKey key) => HasPrefix(key) || NamedFramework.Find(_named, key) is not null;
+/// <summary>A delete that ends a session, and how it is made to hold.</summary>
+/// <param name="HasUser">False for a guest's session, and if the user is unknown.</param>
+internal sealed record FinalLogout(Protection Protection, TimeSpan Ttl, bool HasUser, bool IsListed);
 
-    /// <summary>Whether a key begins with one of <c>sessions.final_logout_prefixes</c>, in any database.</summary>
-    public bool HasPrefix(in SessionKey key)
+/// <summary>Decides which logouts are final, and which saves they drop. This class does no I/O.</summary>
+/// <remarks>A wrongly dropped save is worse than an undone logout. docs/internals/design/logouts.md has the rules in words.</remarks>
+/// <param name="ttl"><c>sessions.final_logout</c>.</param>
+internal sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
+{
+    /// <summary>A page counts as slow if it saves this long after it has read its session.</summary>
+    private const long SlowPageMs = 1_000;
+
+    /// <summary>A read can still find a session while its logout is being committed. No commit takes longer than this as a rule.</summary>
+    private const long CommitMs = 10_000;
+
+    public TimeSpan Ttl => ttl;
+
+    public bool IsOn => ttl > TimeSpan.Zero;
+
+    /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
+    public bool AreAtomic => store.Supports(Need.MultiKeyCommits) && store.Supports(Need.Fences);
+
+    public Protection ProtectionOf(in SessionKey key, in RecognizedSession session) =>
+        !IsOn || !session.AllowsFinalLogout ? Protection.None
+        : store.Capabilities.WriteTimestamps is null || store.Supports(key, Need.Conditions) ? Protection.Tombstone
+        : session is { Reuse: IdReuse.Never, IsCertain: true } ? Protection.LaterDelete
+        : session.IsNamed ? Protection.Tombstone
+        : session.Framework.HasConnectionPerPage ? Protection.TombstoneForSlowPages
+        : Protection.None;
+
+    /// <summary>Whether the commit of a write must look at the final tombstone of its key.</summary>
+    public bool Concern(KeySlot write, long nowMs)
     {
-        foreach (var prefix in _prefixes)
-        {
-            if (Databases.NameOf(key).Span.StartsWith(prefix))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Whether a key's change is a logout that leaves a final tombstone, or a write that must obey one.</summary>
-    public bool AppliesTo(KeySlot slot)
-    {
-        if (!(slot.IsLogout || slot.Change == ChangeKind.Put) || !Covers(slot.Key))
+        if (write is not { Change: ChangeKind.Put, Session: { } session })
         {
             return false;
         }
 
-        return ReuseOf(slot.Key) switch
-        {
-            // Only strict mode asks whether the id exists. Without it, the next login could be saved under this id.
-            IdReuse.UnlessChecked when slot.IsLogout => slot.Order.Leaves == TombstoneKind.Operator
-                || slot.Requester.Notes?.CheckedKey == slot.Key.GetHashCode(),
+        // Magento counts its lock in the hash of the session. Such an edit is no save.
+        var isSave = session.Value.Shape == ValueShape.Text || write.Order.Has(Intent.Save | Intent.MoveTo);
 
-            // A page that has found no session cannot bring the old one back. It saves the token that the login form needs.
-            IdReuse.ForGuests when !slot.IsLogout => slot.Requester.Notes?.LastRead != (slot.Key.GetHashCode(), null),
-            _ => true,
+        // The commit fails anyway if a logout has removed the value that the write has read.
+        var replacesRead =
+            session.Reuse == IdReuse.Never
+            && write is { Basis: not null, Dependency: not Dependency.None }
+            && store.Supports(write.Key, Need.Conditions);
+        return isSave && !replacesRead && LooksForTombstone(write.Key, session, write.LoadedAtMs, nowMs);
+    }
+
+    /// <inheritdoc cref="Stops" path="/param"/>
+    public bool LooksForTombstone(in SessionKey key, in RecognizedSession session, long? loadedAtMs, long nowMs) =>
+        ProtectionOf(key, session) switch
+        {
+            Protection.Tombstone => true,
+            Protection.TombstoneForSlowPages => nowMs - loadedAtMs >= SlowPageMs,
+            Protection.None or Protection.LaterDelete => false,
         };
-    }
 
-    /// <summary>Returns the checksum of the session that a save's page has read, if that can be a guest's. Otherwise it returns null.</summary>
-    /// <remarks>Beside a final tombstone, only a guest's session can be stored. A page that has read that very value may save it.</remarks>
-    public uint? FindReadOfGuest(KeySlot save) =>
-        ReuseOf(save.Key) == IdReuse.ForGuests
-        && save.Requester.Notes?.LastRead is var (key, checksum)
-        && key == save.Key.GetHashCode()
-            ? checksum
-            : null;
+    /// <summary>Whether a final tombstone drops the save of a session.</summary>
+    /// <param name="loadedAtMs">When the save's connection has found that session; null if it found none, or if that is unknown.</param>
+    public bool Stops(Tombstone tombstone, in RecognizedSession session, long? loadedAtMs) =>
+        session.Reuse == IdReuse.Never
+        || (session.Framework.HasConnectionPerPage && loadedAtMs < EndOfOldSession(tombstone))
+        || (session.Reuse == IdReuse.ForGuests && session.ReadUser() is not null);
 
-    /// <summary>Call this after each <c>EXISTS</c>, and before its reply.</summary>
-    public void NoteCheck(ConnectionNotes connection, in SessionKey key) =>
-        connection.CheckedKey = ReuseOf(key) is null ? connection.CheckedKey : key.GetHashCode();
-
-    /// <summary>Call this after each <c>GET</c>, and before its reply.</summary>
-    public void NoteRead(ConnectionNotes connection, in SessionKey key, ReadOnlySpan<byte> value, bool isMissing) =>
-        connection.LastRead = ReuseOf(key) is null
-            ? connection.LastRead
-            : (key.GetHashCode(), isMissing ? null : Checksum.Of(value));
-
-    /// <summary>Call this for each committed logout.</summary>
-    public void NoteLogout(KeySlot slot, long nowMs)
-    {
-        // Only a page that has found the session shows the setting. A tool reads nothing, and a visitor without a cookie finds nothing.
-        var isOfPage = slot.Requester.Notes?.LastRead is (var key, not null) && key == slot.Key.GetHashCode();
-        if (isOfPage && NamedFramework.Find(_reusing, slot.Key) is { } framework && !AppliesTo(slot))
+    /// <summary>A read before this time has found the session that the logout has ended, and a later read has found the next one.</summary>
+    /// <remarks>A store that commits in steps never notes the next session. There, only the time of the logout is certain.</remarks>
+    private long EndOfOldSession(Tombstone tombstone) =>
+        tombstone switch
         {
-            _lastNotFinal = new(framework, nowMs);
-        }
-    }
-
-    /// <summary>Returns a named framework whose recent logout could not be final, or null.</summary>
-    public Framework? FindNotFinal(long nowMs) =>
-        _lastNotFinal is var (framework, atMs) && nowMs - atMs < ReportMs ? framework : null;
-
-    private IdReuse? ReuseOf(in SessionKey key) => HasPrefix(key) ? null : NamedFramework.Find(_reusing, key)?.Reuse;
-
-    private sealed record NotFinal(Framework Framework, long AtMs);
+            { ReusedAtMs: > 0 } => tombstone.ReusedAtMs,
+            { ArrivedAtMs: > 0 } => tombstone.ArrivedAtMs + (AreAtomic ? CommitMs : 0),
+            _ => long.MaxValue,
+        };
 }

@@ -47,11 +47,7 @@ internal static class LogoutRule
     public static Verdict Judge(Tombstone tombstone, Arrival save, long? fitsFromMs, bool isHeldUp, TimeSpan uncertainty)
     {
         var placeMs = tombstone.Kind == TombstoneKind.Observed ? tombstone.ReplacedAtMs : tombstone.ArrivedAtMs;
-        if (
-            tombstone.Kind == TombstoneKind.Final
-            || IsHeldByOperator(tombstone, save.LatestMs)
-            || (fitsFromMs is { } fromMs && IsAfter(placeMs, fromMs, save.NowMs))
-        )
+        if (IsHeldByOperator(tombstone, save.LatestMs) || (fitsFromMs is { } fromMs && IsAfter(placeMs, fromMs, save.NowMs)))
         {
             return Verdict.Drop;
         }

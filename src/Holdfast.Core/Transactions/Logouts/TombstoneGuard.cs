@@ -14,6 +14,12 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
     /// <summary>The tombstone that the commit leaves; null for none.</summary>
     public TombstoneKind? Leaves { get; init; }
 
+    /// <summary>For a final tombstone that the commit leaves: when it expires.</summary>
+    public long FinalUntilMs { get; init; }
+
+    /// <summary>The final tombstone that the commit stores, because its save begins the next session under the same id; null for none.</summary>
+    private Tombstone? Reused { get; init; }
+
     /// <inheritdoc cref="Tombstone.Connection"/>
     public long Connection { get; init; }
 
@@ -33,8 +39,19 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
         return this with { Read = value is null ? null : new(entry!.Value, Tombstone.Decode(value.ToMemory().Span), nowMs) };
     }
 
+    /// <summary>Returns the guard of a save that a final tombstone has let pass. The first such save notes its time there.</summary>
+    /// <param name="list">The latest one that has the key; null for none.</param>
+    public TombstoneGuard AfterReuse(Tombstone passed, EndedList? list) =>
+        passed.ReusedAtMs > 0
+            ? this
+            : this with
+            {
+                Reused = passed with { ReusedAtMs = Arrival.EarliestMs },
+                FinalUntilMs = Math.Max(Read?.Basis.EndsAtMs ?? 0, list?.EndsAtMs ?? 0),
+            };
+
     /// <summary>The change of the tombstone's entry. Its condition fails if another logout has come in between.</summary>
-    public Change ToChange(TimeSpan finalTtl) => IsFinal ? ToFinalChange(finalTtl) : ToTimedChange();
+    public Change ToChange() => IsFinal ? ToFinalChange() : ToTimedChange();
 
     private long UncertaintyMs()
     {
@@ -47,16 +64,23 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
         return (long)longest.TotalMilliseconds;
     }
 
-    private Change ToFinalChange(TimeSpan ttl)
+    private Change ToFinalChange()
     {
         if (Leaves is not null)
         {
-            return Tombstones.FinalPutOf(Key, Arrival.NowMs + (long)ttl.TotalMilliseconds);
+            return Tombstones.FinalPutOf(Key, new(TombstoneKind.Final, Arrival.NowMs), FinalUntilMs);
         }
 
-        return IsRemoved
-            ? new(ChangeKind.Delete, Key)
-            : new(ChangeKind.Check, Key, Found is null ? Condition.Absent : Condition.Present);
+        if (IsRemoved)
+        {
+            return new(ChangeKind.Delete, Key);
+        }
+
+        // A logout changes the session in the same commit as the tombstone, so the session's lock covers a mere check.
+        var change = Reused is { } reused
+            ? Tombstones.FinalPutOf(Key, reused, FinalUntilMs)
+            : new(ChangeKind.Check, Key) { IsRecord = true };
+        return change with { Condition = Read is null ? Condition.Absent : Condition.SameValue, Basis = Read?.Basis ?? default };
     }
 
     private Change ToTimedChange()

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using Holdfast.Configuration;
+using Holdfast.Frameworks;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -13,17 +15,32 @@ internal sealed class Tombstones
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
 
     private readonly IEntryStore _store;
+    private readonly Roster _roster;
+    private readonly TombstoneBudget _budget;
     private readonly ILogger _logger;
     private readonly Counter<long> _afterFinal;
     private readonly Counter<long> _overtaken;
     private readonly Counter<long> _refused;
     private readonly OnceAMinute _afterFinalLine;
     private readonly OnceAMinute _missingLine;
+    private volatile EndedLists _ended = EndedLists.None;
 
     /// <param name="meters">Its exporter must have started, because earlier values are lost.</param>
-    public Tombstones(SessionServiceOptions options, IEntryStore store, IMeterFactory meters, TimeProvider time, ILogger logger)
+    public Tombstones(
+        SessionServiceOptions options,
+        IEntryStore store,
+        Roster roster,
+        IMeterFactory meters,
+        TimeProvider time,
+        ILogger logger
+    )
     {
-        Final = new(options.FinalLogout, options.SessionKeys.Frameworks);
+        (Final, _budget, _roster) = (
+            new(options.FinalLogout.Time, store),
+            new(options.FinalLogout.Time, options.StoreBytes),
+            roster
+        );
+        OfPages = options.Recognizer.Only(framework => framework.HasConnectionPerPage && Final.IsOn);
         (_store, _logger, _afterFinalLine, _missingLine) = (store, logger, new(time), new(time));
         Unsaved = new(store);
         var meter = meters.Create(RequestMetrics.MeterName);
@@ -51,20 +68,33 @@ internal sealed class Tombstones
 
     public FinalLogouts Final { get; }
 
-    public TimeSpan FinalTtl => Final.Ttl;
+    /// <summary>Knows only the frameworks whose late saves are told by what their page has read.</summary>
+    public SessionRecognizer OfPages { get; }
+
+    /// <summary>As this instance has last read them. Each commit that relies on them checks that they are still current.</summary>
+    public EndedLists Ended
+    {
+        get => _ended.UnlessExpired(_store.NowMs);
+        set => _ended = value;
+    }
 
     public UnsavedTombstones Unsaved { get; }
 
     public ReusedIds Reuse { get; } = new();
 
-    /// <summary>Whether the store writes or checks a tombstone in the same step as its session.</summary>
-    public bool AreAtomic => _store.Supports(Need.MultiKeyCommits) && _store.Supports(Need.Fences);
+    /// <inheritdoc cref="FinalLogouts.AreAtomic"/>
+    public bool AreAtomic => Final.AreAtomic;
 
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
     public static SessionKey FinalKeyOf(in SessionKey key) => RecordFamilies.FinalTombstone.KeyOf(HashOf(key));
 
-    public static Change FinalPutOf(SessionKey tombstone, long expiresAtMs) =>
-        new(ChangeKind.Put, tombstone) { Value = new Tombstone(TombstoneKind.Final).Encode(), EndsAtMs = expiresAtMs };
+    public static Change FinalPutOf(SessionKey key, Tombstone tombstone, long expiresAtMs) =>
+        new(ChangeKind.Put, key) { Value = tombstone.Encode(), EndsAtMs = expiresAtMs };
+
+    /// <summary>Returns the final tombstone that holds for a key: its own, unless <c>sessions end-all</c> has ended a later session.</summary>
+    /// <param name="list">The latest one that has the key; null for none.</param>
+    public static Tombstone? Latest(Tombstone? own, EndedList? list) =>
+        list is null || own?.ArrivedAtMs >= list.AtMs ? own : new(TombstoneKind.Final, list.AtMs);
 
     public static SessionKey KeyOfFlush(int database) =>
         database < s_keysOfFlushes.Length ? s_keysOfFlushes[database] : BuildKeyOfFlush(database);
@@ -73,42 +103,53 @@ internal sealed class Tombstones
     public SessionKey KeyOf(in SessionKey key) =>
         RecordFamilies.Tombstone.KeyOf(_store.Traits.StoresKeysAsText ? HashOf(key) : key.Utf8.Span).WithRequestOf(key);
 
-    /// <inheritdoc cref="FinalLogouts.Covers"/>
-    public bool IsFinal(in SessionKey key) => Final.Covers(key);
+    /// <summary>Returns null if the logout of this session cannot be final.</summary>
+    public FinalLogout? PlanLogout(in SessionKey key, in RecognizedSession session)
+    {
+        // An instance of version 0.7 would take the tombstone for a reason to drop the next login under the same id.
+        var protection = Final.ProtectionOf(key, session);
+        if (
+            protection == Protection.None
+            || (session.Reuse == IdReuse.Always && _roster.HasPeerWithout(InstanceRow.ReusedIdsFormat))
+        )
+        {
+            return null;
+        }
+
+        var takesRoom = protection != Protection.LaterDelete;
+        var hasUser = takesRoom && session.ReadUser() is not null;
+        return new(protection, takesRoom ? _budget.TtlFor(hasUser, _store.NowMs) : Final.Ttl, hasUser, session.IsListed);
+    }
 
     public void ReportRefused() => _refused.Add(1);
 
-    public void ReportDropped(in SessionKey key, TombstoneKind cause)
+    public void ReportDropped(KeySlot write, TombstoneKind cause)
     {
-        if (cause == TombstoneKind.Final && Final.HasPrefix(key))
+        if (cause == TombstoneKind.Final && write.Session is { IsListed: true })
         {
-            Reuse.NoteDropped(key, _store.NowMs);
+            Reuse.NoteDropped(write.Key, _store.NowMs);
         }
 
         (cause == TombstoneKind.Final ? _afterFinal : _overtaken).Add(1);
         if (cause == TombstoneKind.Final && _afterFinalLine.TryTake())
         {
-            _logger.WriteAfterLogoutDropped(FinalTtl.TotalSeconds);
+            _logger.WriteAfterLogoutDropped();
         }
     }
 
     /// <summary>A creation ends a final logout, so that locks keep working.</summary>
     public void NoteWritten(KeySlot slot)
     {
-        if (
-            slot is { IsLogout: true, Order.Leaves: not TombstoneKind.Operator }
-            && !slot.Order.Has(Intent.Unlock)
-            && IsFinal(slot.Key)
-        )
+        if (slot.FinalLogout is { } logout)
         {
-            Final.NoteLogout(slot, _store.NowMs);
-            if (Final.HasPrefix(slot.Key))
+            _budget.Count(logout.HasUser, _store.NowMs);
+            if (logout.IsListed && slot.Order.Leaves != TombstoneKind.Operator)
             {
                 Reuse.NoteLogout(slot.Key, _store.NowMs);
             }
         }
 
-        if (slot.Change == ChangeKind.Put && slot.Order.Has(Intent.Create) && IsFinal(slot.Key))
+        if (slot is { Change: ChangeKind.Put, Session: not null } && slot.Order.Has(Intent.Create))
         {
             Unsaved.Remove(FinalKeyOf(slot.Key));
         }
@@ -119,9 +160,9 @@ internal sealed class Tombstones
     {
         foreach (var slot in slots)
         {
-            if (failure.Status == StoreStatus.OutOfSpace && slot.IsLogout && Final.AppliesTo(slot))
+            if (failure.Status == StoreStatus.OutOfSpace && slot.FinalLogout is { Protection: not Protection.LaterDelete } logout)
             {
-                Unsaved.Add(FinalKeyOf(slot.Key), _store.NowMs + (long)FinalTtl.TotalMilliseconds);
+                Unsaved.Add(FinalKeyOf(slot.Key), _store.NowMs + (long)logout.Ttl.TotalMilliseconds);
             }
         }
 

@@ -22,8 +22,9 @@ internal sealed class UnsavedTombstones(IEntryStore store)
         }
     }
 
-    public bool Contains(SessionKey tombstone) =>
-        _expiriesMs.TryGetValue(tombstone, out var expiresAtMs) && expiresAtMs > store.NowMs;
+    /// <summary>Returns null if there is none.</summary>
+    public Tombstone? Find(SessionKey tombstone) =>
+        _expiriesMs.TryGetValue(tombstone, out var expiresAtMs) && expiresAtMs > store.NowMs ? new(TombstoneKind.Final) : null;
 
     public void Remove(SessionKey tombstone) => _expiriesMs.TryRemove(tombstone, out _);
 
@@ -41,7 +42,7 @@ internal sealed class UnsavedTombstones(IEntryStore store)
     {
         foreach (var due in _expiriesMs.Chunk(perCommit))
         {
-            var puts = Array.ConvertAll(due, pair => Tombstones.FinalPutOf(pair.Key, pair.Value));
+            var puts = Array.ConvertAll(due, pair => Tombstones.FinalPutOf(pair.Key, new(TombstoneKind.Final), pair.Value));
             var result = await _records.CommitAsync(puts, cancellationToken);
             if (result.Status != StoreStatus.Ok)
             {

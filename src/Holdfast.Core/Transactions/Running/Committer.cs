@@ -70,7 +70,13 @@ internal static class Committer
             CommitStep.RefuseReceipt => new(new Attempt.NoReceipt()),
             CommitStep.CommitAtOnce => Prepare(
                 work,
-                new AtomicCommit(work, work.Plan, work.Plan.NeedsReceipts ? work.ListReceipts() : [], transaction.UsedPages)
+                new AtomicCommit(
+                    work,
+                    work.Plan,
+                    work.Plan.NeedsReceipts ? work.ListReceipts() : [],
+                    transaction.OwnChange,
+                    transaction.UsedPages
+                )
             ),
             CommitStep.CommitInSteps => Prepare(work, new StepwiseCommit(work, work.Plan)),
         };

@@ -96,7 +96,6 @@ public sealed class FrameworkPageTests
                 {
                     IdReuse.Never => "no",
                     IdReuse.ForGuests => "only until the next login",
-                    IdReuse.UnlessChecked => "by default",
                     _ => "yes",
                 }),
             ("Holdfast can make the logout final", row => row.NeedsForFinalLogouts is { } need ? $"only {AsCode(need)}" : "yes")

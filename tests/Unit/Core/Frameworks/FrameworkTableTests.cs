@@ -34,7 +34,7 @@ public sealed class FrameworkTableTests
         Assert.Equal(row.Renewal, renewal);
         Assert.Equal(row.DeletedBy is not null, Has(CommandsOf(Situation.User, "logout"), "DEL", "UNLINK"));
         Assert.Equal(row.DeletesRejectedSessions, Has(CommandsOf(Situation.OtherSecret, "page"), "DEL"));
-        Assert.Equal(row.Reuse is IdReuse.Always or IdReuse.UnlessChecked, loginKeepsId);
+        Assert.Equal(row.Reuse is IdReuse.Always, loginKeepsId);
         Assert.Equal(row.Reuse is IdReuse.ForGuests, guestKeepsId && !loginKeepsId);
         Assert.True(row.MayDropCookie || StepOf(Situation.StoreFails, "page").Cookie is "kept" or "{old}");
 
@@ -70,23 +70,17 @@ public sealed class FrameworkTableTests
         Assert.Equal(framework, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key))?.Name);
 
     [Theory]
-    [InlineData("spring", "spring:session:sessions:expires:" + Uuid, true)]
-    [InlineData("spring", "spring:session:sessions:" + Uuid, false)]
-    [InlineData("spring,database=1", "spring:session:sessions:expires:" + Uuid, false)]
-    [InlineData("spring,prefix=shop", "shop:sessions:expires:" + Uuid, true)]
-    [InlineData("spring,prefix=shop", "spring:session:sessions:expires:" + Uuid, false)]
-    [InlineData("spring,prefix=shop:", "shop:spring:session:sessions:expires:" + Uuid, true)]
-    [InlineData("aspnetcore", "expires:" + Uuid, false)]
-    public void A_timer_is_found_under_the_prefix_of_its_sessions(string setting, string key, bool isTimer)
-    {
-        Assert.Null(NamedFramework.Parse(setting.Split(','), out var named));
-
-        Assert.Equal(isTimer, NamedFramework.IsTimer([.. named], new(Encoding.UTF8.GetBytes(key))));
-    }
+    [InlineData("spring:session:sessions:expires:" + Uuid, true)]
+    [InlineData("spring:session:sessions:" + Uuid, false)]
+    [InlineData("shop:sessions:expires:" + Uuid, true)]
+    [InlineData("shop:spring:session:sessions:expires:" + Uuid, true)]
+    [InlineData("expires:" + Uuid, false)]
+    public void A_timer_is_found_under_any_prefix(string key, bool isTimer) =>
+        Assert.Equal(isTimer, FrameworkTable.IsTimer(Encoding.UTF8.GetBytes(key)));
 
     [Fact]
     public void A_framework_whose_logouts_cannot_always_be_final_says_what_they_need() =>
-        Assert.All(FrameworkTable.All.Where(row => !row.AllowsFinalLogouts || row.Reuse == IdReuse.UnlessChecked), row =>
+        Assert.All(FrameworkTable.Recognized.Where(row => !row.AllowsFinalLogouts && row != FrameworkTable.Package), row =>
             Assert.NotNull(row.NeedsForFinalLogouts)
         );
 }

@@ -1,0 +1,69 @@
+using System.Text.Json;
+
+namespace Holdfast.Frameworks;
+
+/// <summary>Looks for one member of a JSON object. It reads only as far as it must, and allocates nothing for valid JSON.</summary>
+internal static class JsonMembers
+{
+    /// <summary>Whether the object at the top has this member.</summary>
+    /// <param name="inner">Unless it is empty, the member must be an object that has this member too.</param>
+    public static bool Has(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name, ReadOnlySpan<byte> inner = default) =>
+        TryFind(json, name, inner, out _);
+
+    /// <summary>Returns the string in a member as it stands between its quotes, or nothing.</summary>
+    /// <inheritdoc cref="Has" path="/param"/>
+    public static ReadOnlySpan<byte> TextOf(
+        ReadOnlySpan<byte> json,
+        ReadOnlySpan<byte> name,
+        ReadOnlySpan<byte> inner = default
+    ) => TryFind(json, name, inner, out var text) ? text : [];
+
+    private static bool TryFind(
+        ReadOnlySpan<byte> json,
+        ReadOnlySpan<byte> name,
+        ReadOnlySpan<byte> inner,
+        out ReadOnlySpan<byte> text
+    )
+    {
+        text = [];
+
+        // Most values lack the name altogether, and a search for it is many times faster than the reader.
+        if (json is not [(byte)'{', .., (byte)'}'] || json.IndexOf(inner.IsEmpty ? name : inner) < 0)
+        {
+            return false;
+        }
+
+        try
+        {
+            Utf8JsonReader reader = new(json);
+            var isFound = reader.Read() && TryEnter(ref reader, name) && (inner.IsEmpty || TryEnter(ref reader, inner));
+            text = isFound && reader.TokenType == JsonTokenType.String ? reader.ValueSpan : [];
+            return isFound;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Moves the reader from the start of an object to the value of one of its members.</summary>
+    private static bool TryEnter(ref Utf8JsonReader reader, scoped ReadOnlySpan<byte> name)
+    {
+        if (reader.TokenType != JsonTokenType.StartObject)
+        {
+            return false;
+        }
+
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (reader.ValueSpan.SequenceEqual(name))
+            {
+                return reader.Read();
+            }
+
+            reader.Skip();
+        }
+
+        return false;
+    }
+}

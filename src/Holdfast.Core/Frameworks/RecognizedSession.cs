@@ -1,0 +1,30 @@
+using Holdfast.Frameworks.Serializers;
+
+namespace Holdfast.Frameworks;
+
+/// <summary>What the <see cref="SessionRecognizer"/> says about a session.</summary>
+/// <param name="IsCertain">False if only the operator's word makes it a session.</param>
+/// <param name="Value">Valid for as long as the value that was judged.</param>
+internal readonly record struct RecognizedSession(Framework Framework, bool IsCertain, ValueView Value)
+{
+    /// <summary>Whether its key fits <c>sessions.frameworks</c> or <c>sessions.final_logout_prefixes</c>.</summary>
+    public bool IsNamed { get; init; }
+
+    /// <summary>Whether its key has one of <c>sessions.final_logout_prefixes</c>. The operator then vouches that no id is used again.</summary>
+    public bool IsListed { get; init; }
+
+    public IdReuse Reuse => IsListed ? IdReuse.Never : Framework.Reuse;
+
+    /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
+    public bool AllowsFinalLogout => IsListed || Framework.AllowsFinalLogouts;
+
+    /// <summary>Returns null for a guest, for a value that cannot be read, and if the framework leaves the user's place to the application.</summary>
+    /// <remarks>This reads the whole value, which takes much longer than to recognize it.</remarks>
+    public string? ReadUser()
+    {
+        var format = Framework.Format;
+        return format.Logins is []
+            ? null
+            : LoginAttributes.FindUser(Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text), format);
+    }
+}
