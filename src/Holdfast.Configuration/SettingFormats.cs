@@ -189,6 +189,7 @@ internal static class SettingFormat
                 : entry.Text.Split(',', StringSplitOptions.TrimEntries);
             return value is null ? ", written as a YAML list or with commas between"
                 : value.FirstOrDefault(item => !isValid(item)) is { } invalid ? $", found '{Abbreviate(invalid)}'"
+                : entry.Kind is not (EntryKind.List or EntryKind.Section) && value.Contains("") ? ", found an empty one, which only a YAML list may have"
                 : value.Count == 0 ? ", found none"
                 : null;
         },

@@ -15,7 +15,7 @@ internal static partial class UserLog
         RecentEvents.FlushId,
         LogLevel.Warning,
         "{Command} from {By} flushed {Databases}, and ended {Keys}. If these were sessions, their users are logged out. "
-            + "'redis.allow_flush: false' refuses flushes"
+            + "Without 'redis.allow_flush: true', Holdfast refuses to flush the sessions that it recognizes"
     )]
     public static partial void Flushed(this ILogger logger, string command, string by, string databases, string keys);
 

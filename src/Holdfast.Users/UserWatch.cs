@@ -55,7 +55,7 @@ internal sealed class UserWatch : IUserObserver
         Flushes = new(History, store, logger, options.Redis.DatabaseCount);
         (Applications, _misses, _inquiry) = (new(History, store), new(History, Flushes), new(store, History, Flushes));
         seed ??= BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        (_kinds, _reports) = (new(options, store), new(areLogoutsFinal: options.FinalLogout.Time > TimeSpan.Zero));
+        (_kinds, _reports) = (new(options, store), new(areLogoutsFinal: options.FinalLogout.Time > TimeSpan.Zero, roster));
         Sample = new(seed.Value, _kinds, store.State.IsJustRestored ? store.NowMs : null);
         UserMetrics.Register(meters, this);
     }

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Frameworks.Serializers;
 using static Holdfast.Frameworks.IdForm;
 using static Holdfast.Frameworks.KeyForm;
@@ -345,13 +344,6 @@ internal static class FrameworkTable
         },
     ];
 
-    private static readonly Framework[] s_withTimers = Array.FindAll(s_rows, row => row.TimerKey is not null);
-
-    private static readonly string[] s_fieldsOfPages =
-    [
-        .. s_rows.Where(row => row.HasConnectionPerPage).Select(row => row.Format.Field).OfType<string>(),
-    ];
-
     /// <summary>Those that an operator can name.</summary>
     public static IReadOnlyList<Framework> All => s_rows;
 
@@ -390,70 +382,4 @@ internal static class FrameworkTable
 
     /// <summary>All that the <see cref="SessionRecognizer"/> can tell without a name.</summary>
     public static IReadOnlyList<Framework> Recognized { get; } = [.. s_rows, OldFlask, Package];
-
-    /// <summary>For sessions whose framework is unknown.</summary>
-    public static SessionFormat AnyFormat { get; } =
-        new([.. s_rows.SelectMany(row => row.Format.Serializers).Distinct()])
-        {
-            HasPlainFields = true,
-            Sections = [.. s_rows.SelectMany(row => row.Format.Sections)],
-            Logins = [.. s_rows.SelectMany(row => row.Format.Logins)],
-        };
-
-    /// <summary>For the sessions that only <c>sessions.final_logout_prefixes</c> names.</summary>
-    public static Framework Unknown { get; } =
-        new("other", "another framework")
-        {
-            Keys = [],
-            Id = s_idOfNode,
-            CookieName = "",
-            Cookie = CookieForm.Plain,
-            DeletedBy = "a delete",
-            Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
-            MayDropCookie = true,
-            Format = AnyFormat,
-        };
-
-    /// <summary>Whether the expiry of a key tells a framework that a session has timed out.</summary>
-    public static bool IsTimer(ReadOnlySpan<byte> key)
-    {
-        foreach (var framework in s_withTimers)
-        {
-            if (framework.IsTimer(key))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Whether a framework that reads its session over the page's own connection keeps it in this field of a hash.</summary>
-    public static bool IsFieldOfPage(ReadOnlyMemory<byte> field)
-    {
-        foreach (var name in s_fieldsOfPages)
-        {
-            if (Ascii.Equals(field.Span, name))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Returns the framework whose default form a key has, or null.</summary>
-    public static Framework? FindByDefaultKey(ReadOnlySpan<byte> key)
-    {
-        foreach (var framework in s_rows)
-        {
-            if (framework.HasDefaultKey(key))
-            {
-                return framework;
-            }
-        }
-
-        return null;
-    }
 }

@@ -50,7 +50,7 @@ internal sealed class SessionRecognizer(
         var ofName = hasRandomId ? NamedFramework.Find(_named, key) : null;
         var framework = certain ?? (ofName?.MayHaveWritten(value) is true ? ofName : null);
         return framework is not null || isListed
-            ? new(framework ?? FrameworkTable.Unknown, IsCertain: certain is not null, value)
+            ? new(framework ?? UnknownFramework.Row, IsCertain: certain is not null, value)
             {
                 IsNamed = isListed || ofName is not null,
                 IsListed = isListed && framework != FrameworkTable.Package,

@@ -38,7 +38,14 @@ internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long Expire
     public long Size { get; init; }
 
     /// <summary>The value afterwards. It is valid only during the call that gets this use.</summary>
-    public ValueView Value { get; init; } = ValueView.Unknown;
+    public ValueView Value
+    {
+        get => Served is null ? field : ValueView.Of(Served.ToMemory());
+        init;
+    } = ValueView.Unknown;
+
+    /// <summary>The string that an HTTP request has found. It is still in the store's memory, and few uses need a copy.</summary>
+    public SessionValue? Served { private get; init; }
 
     /// <summary>True if a logout has dropped the request's write. <see cref="Value"/> is then the value that was not stored.</summary>
     public bool IsStoppedSave { get; init; }

@@ -104,7 +104,7 @@ internal sealed class KeySlot
     /// <summary>Null unless its delete ends a session whose logout is final.</summary>
     public FinalLogout? FinalLogout
     {
-        get => Change == ChangeKind.Delete ? field : null;
+        get => Deletes && Change != ChangeKind.Put ? field : null;
         private set;
     }
 

@@ -254,8 +254,9 @@ internal sealed class SessionService
             else if (slot.Change != ChangeKind.Check)
             {
                 Watches.NoteWritten(slot.Key);
-                Tombstones.NoteWritten(slot);
             }
+
+            Tombstones.NoteCommitted(slot);
         }
     }
 }

@@ -44,9 +44,8 @@ internal sealed partial class Transaction
         }
 
         var name = Tombstones.FinalKeyOf(key);
-        using var stored = Calls.EntryOf(await Calls.ReadAsync(name), name)?.Value;
-        var found = stored is null ? tombstones.Unsaved.Find(name) : Tombstone.Decode(stored.ToMemory().Span);
-        return Tombstones.Latest(found, await tombstones.Ended.FindAsync(Calls, key)) is { } tombstone
+        var found = (await Calls.ReadRecordAsync(name)).Bytes is { } stored ? Tombstone.Decode(stored) : tombstones.Unsaved.Find(name);
+        return Tombstones.Latest(found, await tombstones.Ended.FindAsync(Calls.ReadRecordAsync, key)) is { } tombstone
             && tombstones.Final.Stops(tombstone, session, loadedAtMs);
     }
 
@@ -57,10 +56,11 @@ internal sealed partial class Transaction
     private async ValueTask LookBeforeDeleteAsync(KeySlot slot)
     {
         _command.Requester.Notes?.Forget(slot.Key);
-        if (
-            !service.Store.Supports(slot.Key, Need.Conditions)
-            && service.Recognizer.Recognize(slot.Key, ValueView.Unknown) is { Reuse: IdReuse.Never, IsCertain: true }
-        )
+
+        // A listed prefix needs no value. On Kask's table, the read would be a further round trip, so an unmistakable key suffices too.
+        var byKey = service.Recognizer.Recognize(slot.Key, ValueView.Unknown);
+        var isSure = byKey is { Reuse: IdReuse.Never, IsCertain: true, Framework.LendsKeys: false };
+        if (byKey is { IsListed: true } || (isSure && !service.Store.Supports(slot.Key, Need.Conditions)))
         {
             NoteEnd(slot, ValueView.Unknown);
             return;
@@ -71,7 +71,7 @@ internal sealed partial class Transaction
         {
             NoteEnd(slot, ValueView.Of(slot.Value));
         }
-        else if (service.Store.Traits.MayLag)
+        else if (isSure && service.Store.Traits.MayLag)
         {
             NoteEnd(slot, ValueView.Unknown); // its write can still be on the way from another data centre
         }
@@ -91,7 +91,7 @@ internal sealed partial class Transaction
 
         // A tombstone drops nothing but sessions. So it does no harm to a hash that is not in memory, and that may be one.
         session ??= value is { Shape: ValueShape.Hash, Fields: null }
-            ? new(FrameworkTable.Unknown, IsCertain: false, value)
+            ? new(UnknownFramework.Row, IsCertain: false, value)
             : null;
         slot.PlanFinalLogout(session is null ? null : service.Tombstones.PlanLogout(slot.Key, session.Value));
     }

@@ -312,7 +312,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         slot.Value is { Kind: EntryKind.Hash }
         && slot.Recognize(service.Recognizer) is { Framework.Renewal: Renewal.SaveAndExpireAt }
             ? ExpiryRole.CheckedByFramework
-        : FrameworkTable.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
+        : FrameworkLookup.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
         : ExpiryRole.Plain;
 
     private void Require(Changes level) => Changes = level > Changes ? level : Changes;

@@ -84,7 +84,7 @@ internal static class HashCommands
     {
         var fields = call.Arguments.From(2);
         var part = await (await ReadAsync(call)).SelectAsync(fields);
-        if (fields.Any(FrameworkTable.IsFieldOfPage))
+        if (fields.Any(FrameworkLookup.IsFieldOfPage))
         {
             call.Transaction.NoteLoaded(call.Key);
         }

@@ -13,8 +13,11 @@ internal static class SeenLosses
 
     public static MassLoss? Find(Population users)
     {
+        // A client with a new prefix soon finds new sessions there. That does not show that it still finds the old ones.
+        var elsewhere = users.Sessions.Select(one => one.Loss?.Elsewhere?.Shape).ToHashSet();
         var lastHitsMs = users
-            .Sessions.ToLookup(one => one.LastClient, one => one.LastHitMs)
+            .Sessions.Where(one => !elsewhere.Contains(one.Shape))
+            .ToLookup(one => one.LastClient, one => one.LastHitMs)
             .ToDictionary(hits => hits.Key ?? "", hits => hits.Max());
         return LossRule.Largest(
             from session in users.Sessions

@@ -46,7 +46,7 @@ internal sealed class SessionKinds(SessionServiceOptions options, IEntryStore st
 
     private KeyKind KindOf(in SessionKey key, in RecognizedSession session) =>
         new(
-            session.Framework == FrameworkTable.Unknown ? null : session.Framework,
+            session.Framework == UnknownFramework.Row ? null : session.Framework,
             session.IsCertain,
             _logouts.ProtectionOf(key, session)
         );

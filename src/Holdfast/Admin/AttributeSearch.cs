@@ -55,5 +55,5 @@ internal sealed class AttributeSearch(SessionService service, AttributeQuery que
         KeyNames.SaysLock(Databases.NameOf(key).Span) || LoginKeys.IsSiteList(key)
             ? null
             : _frameworks.Find(named => named.MayHave(key))?.Framework.Format
-                ?? (takesAllKeys || _listed.IsListed(key) ? FrameworkTable.AnyFormat : null);
+                ?? (takesAllKeys || _listed.IsListed(key) ? UnknownFramework.Format : null);
 }

@@ -99,9 +99,9 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
 
         Assert.Equal(Ok, await client.AskAsync("SET", "limiter", "1"));
         Assert.Equal("$1\r\n1\r\n", await client.AskAsync("GET", "limiter"));
-        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "1", "NX"));
-        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "2"));
-        Assert.Equal("$1\r\n2\r\n", await client.AskAsync("GET", "sess:redis"));
+        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "a", "NX"));
+        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "b"));
+        Assert.Equal("$1\r\nb\r\n", await client.AskAsync("GET", "sess:redis"));
         await Eventually.TrueAsync(async () => await FinalLogout.CountDroppedAsync(store) == before + 4, "four dropped writes");
     }
 }

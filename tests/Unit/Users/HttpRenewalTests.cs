@@ -1,6 +1,7 @@
 using Holdfast.Configuration;
 using Holdfast.Embedded.Tests;
 using Holdfast.Sessions;
+using Holdfast.Tests.Frameworks;
 using Holdfast.Tests.Health;
 using Holdfast.Users;
 using Microsoft.Extensions.Time.Testing;
@@ -10,11 +11,12 @@ namespace Holdfast.Tests.Users;
 
 public sealed class HttpRenewalTests
 {
-    /// <summary>The name of the key says nothing. Only its renewals suggest that it is a session.</summary>
+    /// <summary>The name of the key says nothing. Only its value tells whether it is a session.</summary>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_watch_over_users_sees_the_renewals_of_a_GET(bool renews)
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public async Task The_watch_over_users_sees_the_value_of_a_GET(bool renews, bool isSession)
     {
         using DataFolder folder = new();
         using MeasuredMeters meters = new();
@@ -22,7 +24,8 @@ public sealed class HttpRenewalTests
         await using var store = folder.Open(time);
         var service = TestService.Create(new HoldfastOptions().Sessions, store, meters, time);
         SessionKey key = new("q7Xk2Lm9Zr4Tb8Wn1Vc6Hd3Jf5Gs0PaY"u8.ToArray());
-        await service.WriteAsync(key, new("in"u8.ToArray()), new SessionTtl(7200), Condition.Always);
+        var value = isSession ? SampleValues.Of("express").Text : "cached"u8.ToArray();
+        await service.WriteAsync(key, new(value), new SessionTtl(7200), Condition.Always);
 
         for (var page = 1; page <= 4; page++)
         {
@@ -38,6 +41,6 @@ public sealed class HttpRenewalTests
             }
         }
 
-        Assert.Equal(renews, ((UserWatch)service.Users).Sample.Find(key) is not null);
+        Assert.Equal(isSession, ((UserWatch)service.Users).Sample.Find(key) is not null);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Sessions;
 using Holdfast.Users;
@@ -34,7 +35,7 @@ internal sealed class SimulatedStorage : IEntryStore
         client.Note(
             key,
             Has(key)
-                ? new(KeyRead.Hit, KeyWrite.None, entry!.Expiry) { Size = entry.Size }
+                ? new(KeyRead.Hit, KeyWrite.None, entry!.Expiry) { Size = entry.Size, Value = entry.Value }
                 : new(KeyRead.Miss, KeyWrite.None, 0, entry is null ? null : new(entry.ExpiresAtMs, entry.TtlSeconds))
         );
         return Has(key);
@@ -47,7 +48,8 @@ internal sealed class SimulatedStorage : IEntryStore
         int ttlSeconds,
         KeyWrite write = KeyWrite.Save,
         int size = 100,
-        bool hasLogin = false
+        bool hasLogin = false,
+        ValueView? value = null
     )
     {
         if (write != KeyWrite.Renew || Has(key))
@@ -60,8 +62,8 @@ internal sealed class SimulatedStorage : IEntryStore
                         ExpiresAtMs = expiresAtMs,
                         TtlSeconds = ttlSeconds,
                     }
-                    : new(expiresAtMs, ttlSeconds, size, hasLogin);
-            client.Note(key, new(KeyRead.None, write, Entries[key].Expiry) { Size = write == KeyWrite.Renew ? 0 : size });
+                    : new(expiresAtMs, ttlSeconds, size, hasLogin) { Value = value ?? ValueView.Of("cached"u8.ToArray().AsMemory()) };
+            client.Note(key, new(KeyRead.None, write, Entries[key].Expiry) { Size = write == KeyWrite.Renew ? 0 : size, Value = Entries[key].Value });
         }
     }
 
@@ -121,6 +123,8 @@ internal sealed class SimulatedStorage : IEntryStore
 
     public sealed record Stored(long ExpiresAtMs, int TtlSeconds, int Size, bool HasLogin)
     {
+        public ValueView Value { get; init; } = ValueView.Unknown;
+
         public long Expiry => TtlSeconds == 0 ? 0 : ExpiresAtMs;
     }
 

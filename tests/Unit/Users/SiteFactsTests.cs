@@ -42,30 +42,28 @@ public sealed class SiteFactsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("express,prefix=shop:", "setting", "flush", "^$")]
-    [InlineData("aspnetcore,express,prefix=shop:", "setting", "flush", "^$")]
-    [InlineData("django,express,prefix=shop:,database=0", "setting", "flush", "has fitted 'django' of")]
-    [InlineData("express,prefix=shop:,database=1", "likely", null, "does not name")]
-    [InlineData("express", "likely", null, "does not name")]
-    [InlineData(null, "likely", null, "^$")]
-    public async Task Keys_with_a_prefix_of_their_own_page_only_if_they_are_named(
+    [InlineData(null, false, "certain")]
+    [InlineData("django", false, "certain")]
+    [InlineData("express,prefix=shop:", true, "setting")]
+    [InlineData("django,express,prefix=shop:,database=0", true, "setting")]
+    [InlineData("express,prefix=shop:,database=1", true, null)]
+    [InlineData(null, true, null)]
+    public async Task Sessions_with_a_prefix_of_their_own_page_and_need_a_name_only_if_they_are_encrypted(
         string? named,
-        string basis,
-        string? cause,
-        string warning
+        bool isEncrypted,
+        string? basis
     )
     {
         _watch = StartInstance(named is null ? null : TestService.Naming(named));
         var server = ServerOf("express");
-        server.Prefix = "shop:";
+        (server.Prefix, server.Value) = ("shop:", isEncrypted ? server.Value with { Text = "encrypted"u8.ToArray() } : server.Value);
         await RequestAsync(server, "login", "page");
-        Assert.Equal(basis, Assert.Single(_watch.Read().SessionKeys).Basis);
-        Assert.NotEmpty(warning);
+        Assert.Equal(basis, _watch.Read().SessionKeys.SingleOrDefault()?.Basis);
 
         _storage.Flush(_watch, 0, "10.0.0.7");
         await PassAsync(10);
 
-        Assert.Equal((cause, cause is null), (_watch.Read().Loss?.Cause, _watch.Read().Suspicion is not null));
+        Assert.Equal((basis is null ? null : "flush", null), (_watch.Read().Loss?.Cause, _watch.Read().Suspicion));
     }
 
     [Fact]
@@ -164,7 +162,7 @@ public sealed class SiteFactsTests : IDisposable
         var server = ServerOf("php");
         server.Prefix = "shop:";
         await RequestAsync(server, "login", "page");
-        Assert.Equal(cause is null ? [] : ["setting"], _watch.Read().SessionKeys.Select(keys => keys.Basis));
+        Assert.Equal(cause is null ? [] : ["certain"], _watch.Read().SessionKeys.Select(keys => keys.Basis));
 
         _storage.Flush(_watch, 0, "10.0.0.7");
         await PassAsync(10);

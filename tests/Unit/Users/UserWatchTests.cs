@@ -128,7 +128,7 @@ public sealed class UserWatchTests : IDisposable
 
         Assert.Equal(new MissCounts(0, 1, 0, 0), _watch.Read().Misses);
         var other = TestService.Watch(_storage, _meters);
-        Assert.NotNull((await new StoryReader(_storage, other).ReadAsync($"{1:x32}", null, null, default)).FailedAt);
+        Assert.NotNull((await new StoryReader(_storage, other).ReadAsync($"Id{1:x30}", null, null, default)).FailedAt);
     }
 
     [Fact]
@@ -241,7 +241,7 @@ public sealed class UserWatchTests : IDisposable
         Read(users);
         await PassAsync(20);
 
-        users.ForEach(user => _storage.Get(_client, SimulatedStorage.KeyOf(0, $"{start}{user:x32}")));
+        users.ForEach(user => _storage.Get(_client, SimulatedStorage.KeyOf(0, $"{start}Id{user:x30}")));
         await PassAsync(30);
 
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
@@ -265,7 +265,7 @@ public sealed class UserWatchTests : IDisposable
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
-    private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:{user:x32}");
+    private static SessionKey KeyOf(int user) => SimulatedStorage.KeyOf(0, $"sess:Id{user:x30}");
 
     private void LogIn(IEnumerable<int> users)
     {

@@ -1,7 +1,9 @@
 using System.Text.RegularExpressions;
+using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Sessions;
 using Holdfast.Testing.Recordings;
+using Holdfast.Tests.Frameworks;
 using Holdfast.Users;
 
 namespace Holdfast.Tests.Users;
@@ -30,6 +32,9 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
 
     /// <summary>Null for the framework's default.</summary>
     public int? TtlSeconds { get; set; }
+
+    /// <summary>What it stores for each session.</summary>
+    public ValueView Value { get; set; } = SampleValues.Of(framework.Name);
 
     public int Database => _read.Database + DatabaseOffset;
 
@@ -71,7 +76,7 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
                     break;
                 case "SET" or "SETEX" or "HMSET":
                     // A time in the value changes its size a little.
-                    storage.Set(client, key, ttlSeconds, size: command.Bytes + random.Next(3), hasLogin: command.HasLogin);
+                    storage.Set(client, key, ttlSeconds, size: command.Bytes + random.Next(3), hasLogin: command.HasLogin, value: Value);
                     break;
                 case "EXPIRE" or "PEXPIREAT":
                     storage.Set(client, key, ttlSeconds, KeyWrite.Renew);

@@ -105,7 +105,7 @@ internal sealed class PrefixRule(IEnumerable<string> named)
             return length == first.Length + 1 ? [] : WriteKind(name[first.Length..length], room);
         }
 
-        var hasId = KeyNames.HasRandomId(name) || FrameworkTable.FindByDefaultKey(name) is not null;
+        var hasId = KeyNames.HasRandomId(name) || FrameworkLookup.FindByDefaultKey(name) is not null;
         witnesses = hasId ? 1UL << (int)(KeyNames.HashOfId(name, seed: 0) % 64) : 0;
         return name[..length];
     }

@@ -38,7 +38,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
     {
         if (afterConflict && SavesSession)
         {
-            Ended = Service.Tombstones.Ended = await EndedLists.ReadAsync(Request.Calls);
+            Ended = Service.Tombstones.Ended = await EndedLists.ReadAsync(Request.Calls.ReadRecordAsync);
         }
 
         if ((afterConflict || !Ended.IsEmpty) && !await TryObeyAsync(guard => afterConflict || IsOfSessionSave(guard)))

@@ -153,7 +153,7 @@ internal abstract class Commit(Request request, in CommitPlan plan)
     /// <summary>Drops a save if a final logout stops it. Returns the guard that the commit then needs.</summary>
     private async ValueTask<TombstoneGuard> ObeyFinalAsync(TombstoneGuard guard, KeySlot save)
     {
-        var list = await Ended.FindAsync(request.Calls, save.Key);
+        var list = await Ended.FindAsync(request.Calls.ReadRecordAsync, save.Key);
         if (Tombstones.Latest(guard.Found, list) is not { } tombstone)
         {
             return guard;

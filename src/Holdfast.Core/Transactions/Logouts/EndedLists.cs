@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Records;
 using Holdfast.Sessions;
-using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -22,10 +21,9 @@ internal sealed class EndedLists(Entry? basis, EndedList[] lists)
 
     private static SessionKey Key => RecordFamilies.EndedKeysIndex.Key;
 
-    /// <exception cref="AttemptException">The read has failed.</exception>
-    public static async ValueTask<EndedLists> ReadAsync(StoreCalls calls)
+    public static async ValueTask<EndedLists> ReadAsync(Func<SessionKey, ValueTask<OwnRecord>> read)
     {
-        var record = OwnRecord.Take(Key, calls.EntryOf(await calls.ReadAsync(Key), Key));
+        var record = await read(Key);
         if (record.Bytes is null)
         {
             return None;
@@ -71,15 +69,12 @@ internal sealed class EndedLists(Entry? basis, EndedList[] lists)
     }
 
     /// <summary>Returns the latest list that has a key, or null.</summary>
-    /// <exception cref="AttemptException">A read has failed.</exception>
-    public async ValueTask<EndedList?> FindAsync(StoreCalls calls, SessionKey key)
+    public async ValueTask<EndedList?> FindAsync(Func<SessionKey, ValueTask<OwnRecord>> read, SessionKey key)
     {
         foreach (var list in lists.Reverse().Where(list => list.Database == Databases.DatabaseOf(key.Utf8.Span)))
         {
             var hash = BinaryPrimitives.ReadUInt64BigEndian(SealedEntry.NameOf(key));
-            var pageKey = list.PageFor(hash);
-            using var page = calls.EntryOf(await calls.ReadAsync(pageKey), pageKey)?.Value;
-            if (page is not null && EndedList.IsOn(page.ToMemory().Span, hash))
+            if (EndedList.IsOn((await read(list.PageFor(hash))).Bytes, hash))
             {
                 return list;
             }

@@ -7,8 +7,8 @@ internal sealed class TombstoneBudget(TimeSpan ttl, long storeBytes)
 {
     private const int MostPerHour = 500_000;
 
-    /// <summary>A stored tombstone takes about 100 bytes. So the two budgets together take at most a hundredth of a bounded store.</summary>
-    private const int StoreBytesPerTombstone = 20_000;
+    /// <summary>A stored tombstone takes about 100 bytes. So both budgets of two hours take at most a hundredth of a bounded store.</summary>
+    private const int StoreBytesPerTombstone = 40_000;
 
     private static readonly TimeSpan s_beyondBudget = TimeSpan.FromMinutes(1);
 

@@ -96,6 +96,10 @@ internal sealed class Tombstones
     public static Tombstone? Latest(Tombstone? own, EndedList? list) =>
         list is null || own?.ArrivedAtMs >= list.AtMs ? own : new(TombstoneKind.Final, list.AtMs);
 
+    /// <summary>An instance of version 0.7 would take the tombstone for a reason to drop the next login under the same id.</summary>
+    public static bool WaitsForUpgrade(IdReuse reuse, Roster roster) =>
+        reuse == IdReuse.Always && roster.HasPeerWithout(InstanceRow.ReusedIdsFormat);
+
     public static SessionKey KeyOfFlush(int database) =>
         database < s_keysOfFlushes.Length ? s_keysOfFlushes[database] : BuildKeyOfFlush(database);
 
@@ -106,12 +110,8 @@ internal sealed class Tombstones
     /// <summary>Returns null if the logout of this session cannot be final.</summary>
     public FinalLogout? PlanLogout(in SessionKey key, in RecognizedSession session)
     {
-        // An instance of version 0.7 would take the tombstone for a reason to drop the next login under the same id.
         var protection = Final.ProtectionOf(key, session);
-        if (
-            protection == Protection.None
-            || (session.Reuse == IdReuse.Always && _roster.HasPeerWithout(InstanceRow.ReusedIdsFormat))
-        )
+        if (protection == Protection.None || WaitsForUpgrade(session.Reuse, _roster))
         {
             return null;
         }
@@ -137,10 +137,10 @@ internal sealed class Tombstones
         }
     }
 
-    /// <summary>A creation ends a final logout, so that locks keep working.</summary>
-    public void NoteWritten(KeySlot slot)
+    /// <summary>Counts a final logout. A creation ends one, so that locks keep working.</summary>
+    public void NoteCommitted(KeySlot slot)
     {
-        if (slot.FinalLogout is { } logout)
+        if (slot.FinalLogout is { Protection: not Protection.LaterDelete } logout)
         {
             _budget.Count(logout.HasUser, _store.NowMs);
             if (logout.IsListed && slot.Order.Leaves != TombstoneKind.Operator)

@@ -34,6 +34,9 @@ internal readonly struct StoreCalls(Request request)
     }
 
     /// <inheritdoc cref="EntryOf" path="/exception"/>
+    public async ValueTask<OwnRecord> ReadRecordAsync(SessionKey key) => OwnRecord.Take(key, EntryOf(await ReadAsync(key), key));
+
+    /// <inheritdoc cref="EntryOf" path="/exception"/>
     public async ValueTask<Snapshot> ReadManyAsync(List<SessionKey> keys, WantsValue wantsValue)
     {
         var read = Obstacle is { } obstacle

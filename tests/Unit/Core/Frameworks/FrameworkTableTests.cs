@@ -30,7 +30,7 @@ public sealed class FrameworkTableTests
             : Renewal.None;
         var (guestKeepsId, loginKeepsId) = (SavesOldId("page"), SavesOldId("login"));
 
-        Assert.Same(row, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key)));
+        Assert.Same(row, FrameworkLookup.FindByDefaultKey(Encoding.UTF8.GetBytes(key)));
         Assert.Equal(row.Renewal, renewal);
         Assert.Equal(row.DeletedBy is not null, Has(CommandsOf(Situation.User, "logout"), "DEL", "UNLINK"));
         Assert.Equal(row.DeletesRejectedSessions, Has(CommandsOf(Situation.OtherSecret, "page"), "DEL"));
@@ -67,7 +67,7 @@ public sealed class FrameworkTableTests
     [InlineData("product:0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", null)]
     [InlineData("0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", "aspnetcore")]
     public void Only_the_default_form_of_a_framework_is_recognized(string key, string? framework) =>
-        Assert.Equal(framework, FrameworkTable.FindByDefaultKey(Encoding.UTF8.GetBytes(key))?.Name);
+        Assert.Equal(framework, FrameworkLookup.FindByDefaultKey(Encoding.UTF8.GetBytes(key))?.Name);
 
     [Theory]
     [InlineData("spring:session:sessions:expires:" + Uuid, true)]
@@ -76,7 +76,7 @@ public sealed class FrameworkTableTests
     [InlineData("shop:spring:session:sessions:expires:" + Uuid, true)]
     [InlineData("expires:" + Uuid, false)]
     public void A_timer_is_found_under_any_prefix(string key, bool isTimer) =>
-        Assert.Equal(isTimer, FrameworkTable.IsTimer(Encoding.UTF8.GetBytes(key)));
+        Assert.Equal(isTimer, FrameworkLookup.IsTimer(Encoding.UTF8.GetBytes(key)));
 
     [Fact]
     public void A_framework_whose_logouts_cannot_always_be_final_says_what_they_need() =>

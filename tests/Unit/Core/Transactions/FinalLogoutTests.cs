@@ -19,6 +19,7 @@ public sealed class FinalLogoutTests
     [InlineData("SET s:1 in; EVAL return(redis.call('DEL',KEYS[1])) 1 s:1")]
     [InlineData("MULTI; SET s:1 in NX; DEL s:1; EXEC")]
     [InlineData("DEL s:1")]
+    [InlineData("SET s:1 in; EXPIRE s:1 0")]
     [InlineData("SELECT 3; SET s:1 in; DEL s:1")]
     [InlineData("SET s:1 in; DEL s:1; FLUSHALL")]
     [InlineData("DEL s:1; SET s:1 lock NX; DEL s:1")]
@@ -27,7 +28,6 @@ public sealed class FinalLogoutTests
 
     [Theory]
     [InlineData("SET limiter 5; DEL limiter; INCR limiter; DEL s:2")]
-    [InlineData("SET s:1 in; EXPIRE s:1 0")]
     [InlineData("HSET s:1 f v; HDEL s:1 f")]
     [InlineData("SET s:1 in; FLUSHDB")]
     [InlineData("SET s:1 in; RENAME s:1 s:1")]
@@ -45,8 +45,6 @@ public sealed class FinalLogoutTests
     [InlineData("SETEX s:1 60 v", "+OK")]
     [InlineData("HSET s:1 f v", ":1")]
     [InlineData("APPEND s:1 abc", ":3")]
-    [InlineData("INCR s:1", ":1")]
-    [InlineData("RPUSH s:1 a b", ":2")]
     [InlineData("GETSET s:1 v", "$-1")]
     [InlineData("COPY other s:1", ":1")]
     [InlineData("MSET s:1 v s:2 w; GET s:2", "+OK; $1 w")]
@@ -54,7 +52,7 @@ public sealed class FinalLogoutTests
     [InlineData("MULTI; HSET s:1 f v; EXPIRE s:1 60; INCR n; EXEC; GET n", "+OK; +QUEUED; +QUEUED; +QUEUED; *3 :1 :1 :1; $1 1")]
     [InlineData("MULTI; DEL s:1; HSET s:1 f v; EXEC", "+OK; +QUEUED; +QUEUED; *2 :0 :1")]
     [InlineData("EVAL return(redis.call('SET',KEYS[1],'v')) 1 s:1", "+OK")]
-    public Task Every_kind_of_write_is_dropped_and_the_rest_of_its_transaction_is_kept(string writes, string replies) =>
+    public Task Every_kind_of_save_is_dropped_and_the_rest_of_its_transaction_is_kept(string writes, string replies) =>
         AssertAsync("SET other o; SET s:1 in; DEL s:1", $"{writes}; EXISTS s:1", $"{replies}; :0", dropped: 1);
 
     [Theory]
@@ -68,6 +66,16 @@ public sealed class FinalLogoutTests
             $"{reply}; $-1; +OK; :1; $5 again",
             dropped: 0
         );
+
+    [Theory]
+    [InlineData("INCR s:1; INCR s:1", ":1; :2")]
+    [InlineData("SET s:1 0; INCR s:1; INCR s:1", "+OK; :1; :2")]
+    [InlineData("HINCRBY s:1 f 1; HINCRBY s:1 f 1", ":1; :2")]
+    [InlineData("RPUSH s:1 a; RPUSH s:1 b", ":1; :2")]
+    [InlineData("SADD s:1 a; SCARD s:1", ":1; :1")]
+    [InlineData("SET s:1 [1]; GET s:1", "+OK; $3 [1]")]
+    public Task A_counter_or_a_list_is_no_session_even_under_the_prefix(string writes, string replies) =>
+        AssertAsync("SET s:1 in; DEL s:1", writes, replies, dropped: 0);
 
     [Fact]
     public Task A_write_that_needs_the_key_finds_none() => AssertAsync("SET s:1 in; DEL s:1", "SET s:1 v XX", "$-1", dropped: 0);
@@ -122,7 +130,7 @@ public sealed class FinalLogoutTests
         }
 
         Assert.Contains($"\n{Dropped} 4", await server.AdminAsync("/metrics"), StringComparison.Ordinal);
-        await Eventually.TrueAsync(() => server.Log.Contains("A write was dropped", StringComparison.Ordinal), "the log line");
+        await Eventually.TrueAsync(() => server.Log.Contains("A logout has held", StringComparison.Ordinal), "the log line");
         Assert.DoesNotContain("secret", server.Log, StringComparison.Ordinal);
     }
 
@@ -149,7 +157,7 @@ public sealed class FinalLogoutTests
     }
 
     [Fact]
-    public async Task It_is_off_by_default()
+    public async Task Without_its_prefix_such_a_key_is_no_session()
     {
         await using var server = await EmbeddedServer.StartAsync();
         await using var client = await server.ConnectAsync();
@@ -159,7 +167,7 @@ public sealed class FinalLogoutTests
 
     private static void TurnOn(HoldfastOptions options)
     {
-        options.FinalLogout.Time = TimeSpan.FromHours(1);
+        options.Redis.AllowsFlush = true;
         options.FinalLogout.Prefixes = ["unused:", "s:"];
     }
 

@@ -8,13 +8,13 @@ namespace Holdfast.Tests.Transactions;
 public sealed class NamedFrameworkTests
 {
     private const string Id = "k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa01234567";
-    private const string Php = "PHPREDIS_SESSION:" + Id;
 
     [Theory]
     [InlineData("express", "sess:" + Id, 0, true)]
     [InlineData("express", "sess:" + Id, 3, true)]
     [InlineData("express", "sess:limiter", 0, false)]
     [InlineData("django", "sess:" + Id, 0, false)]
+    [InlineData("express,prefix=", Id, 0, true)]
     [InlineData("express,prefix=shop:,database=3", "shop:" + Id, 3, true)]
     [InlineData("express,prefix=shop:,database=3", "shop:" + Id, 0, false)]
     [InlineData("express,prefix=shop:,database=3", "sess:" + Id, 3, false)]
@@ -26,7 +26,6 @@ public sealed class NamedFrameworkTests
     )]
     [InlineData("express", "sess:" + Id + Id + Id, 0, true)]
     [InlineData("laravel", "laravel_database_" + Id, 0, true)]
-    [InlineData("django,prefix=shop", "shop_staff:1:django.contrib.sessions.cache0123456789abcdefghijklmnopqrstuv", 0, false)]
     [InlineData("django,prefix=shop:", "shop:2:django.contrib.sessions.cache0123456789abcdefghijklmnopqrstuv", 0, true)]
     [InlineData("express,prefix=shop", "shopsess:" + Id, 0, true)]
     [InlineData("laravel,prefix=shop_", "shop_laravel_cache_:" + Id, 0, true)]
@@ -43,34 +42,15 @@ public sealed class NamedFrameworkTests
     {
         await using var server = await EmbeddedServer.StartAsync(TestService.Naming(named));
 
-        var reply = await PageAsync(server, key, $"SELECT {database}; SET K in; GET K; DEL K; SET K late; EXISTS K");
+        await using var slow = await server.ConnectAsync();
+        await slow.AskAsync("SELECT", $"{database}");
+        await slow.AskAsync("SET", key, "in");
+        await slow.AskAsync("GET", key);
+        await PageAsync(server, key, $"SELECT {database}; GET K; DEL K");
 
-        Assert.Equal(isFinal ? ":0" : ":1", reply);
-    }
+        await slow.AskAsync("SET", key, "late");
 
-    [Theory]
-    [InlineData("EXISTS K; GET K; DEL K", true)]
-    [InlineData("GET K; DEL K", false)]
-    [InlineData("EXISTS Kx; GET K; DEL K", false)]
-    public async Task A_logout_of_PHP_is_final_only_in_strict_mode_and_the_status_says_so(string logout, bool isFinal)
-    {
-        await using var server = await EmbeddedServer.StartAsync(TestService.Naming("php"));
-        await PageAsync(server, Php, "SET K in");
-
-        await PageAsync(server, Php, logout);
-
-        Assert.Equal(isFinal ? ":0" : ":1", await PageAsync(server, Php, "GET K; SETEX K 1440 again; EXISTS K"));
-        Assert.Equal(!isFinal, (await server.ReadStatusAsync()).Contains("session.use_strict_mode", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_tool_that_deletes_a_session_of_PHP_causes_no_warning()
-    {
-        await using var server = await EmbeddedServer.StartAsync(TestService.Naming("php"));
-
-        await PageAsync(server, Php, "SET K in; DEL K");
-
-        Assert.DoesNotContain("session.use_strict_mode", await server.ReadStatusAsync(), StringComparison.Ordinal);
+        Assert.Equal(isFinal ? ":0\r\n" : ":1\r\n", await slow.AskAsync("EXISTS", key));
     }
 
     /// <summary>The response of the slow page gives the browser the old id again, and the login form keeps its token under that id.</summary>

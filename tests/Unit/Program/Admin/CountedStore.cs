@@ -35,5 +35,5 @@ internal sealed class CountedStore : IEntryStore, IKeyListing
     public ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken) => new(Count(database));
 
     public ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+        new(new KeyPage(WriteResult.Ok, []));
 }

@@ -26,8 +26,8 @@ public sealed class AttributeQueryTests
     public void Without_its_framework_a_session_of_the_user_is_found_or_counted() =>
         Assert.All(s_samples.Values.Where(sample => sample is [_, _, _, "Yes", _]), sample =>
         {
-            var session = FrameworkTable.AnyFormat.Read(Convert.FromBase64String(sample[4]));
-            Assert.NotEqual(Fit.No, AttributeQuery.Parse(sample[2])!.Judge(session, FrameworkTable.AnyFormat));
+            var session = UnknownFramework.Format.Read(Convert.FromBase64String(sample[4]));
+            Assert.NotEqual(Fit.No, AttributeQuery.Parse(sample[2])!.Judge(session, UnknownFramework.Format));
         });
 
     /// <summary>The default format of PHP has no end mark, so a cut between two attributes leaves a valid session.</summary>
@@ -56,7 +56,7 @@ public sealed class AttributeQueryTests
 
                 answers.Add(Judge(sample, value));
                 answers.Add(
-                    new AttributeQuery("user", "17").Judge(FrameworkTable.AnyFormat.Read(value), FrameworkTable.AnyFormat)
+                    new AttributeQuery("user", "17").Judge(UnknownFramework.Format.Read(value), UnknownFramework.Format)
                 );
             }
         }
@@ -113,9 +113,9 @@ public sealed class AttributeQueryTests
     [InlineData("data", "{\"user\":17}", nameof(Fit.Unknown))]
     public void The_fields_of_an_unknown_hash_are_its_attributes(string field, string value, string answer)
     {
-        var session = FrameworkTable.AnyFormat.Read([(Encoding.UTF8.GetBytes(field), Encoding.UTF8.GetBytes(value))]);
+        var session = UnknownFramework.Format.Read([(Encoding.UTF8.GetBytes(field), Encoding.UTF8.GetBytes(value))]);
 
-        Assert.Equal(answer, $"{new AttributeQuery("user", "17").Judge(session, FrameworkTable.AnyFormat)}");
+        Assert.Equal(answer, $"{new AttributeQuery("user", "17").Judge(session, UnknownFramework.Format)}");
     }
 
     private static Fit Judge(string[] sample, byte[] value)

@@ -16,7 +16,7 @@ public sealed class ReadBudgetTests
     private static readonly AttributeQuery[] s_queries = [s_user, new("*.*.*.*.*.*.id", "17"), new("user.user.user.a", "17")];
     private static readonly SessionFormat s_spring = FormatOf("spring");
 
-    private static readonly SessionFormat s_allSerializers = new([.. FrameworkTable.AnyFormat.Serializers])
+    private static readonly SessionFormat s_allSerializers = new([.. UnknownFramework.Format.Serializers])
     {
         FieldPrefix = "sessionAttr:",
     };
@@ -95,8 +95,8 @@ public sealed class ReadBudgetTests
         Array.Fill(value, (byte)'a');
         value[0] = value[^1] = (byte)'"';
 
-        Assert.InRange(Allocated(() => FrameworkTable.AnyFormat.Read(value)), 0, 1 << 20);
-        Assert.InRange(Allocated(() => FrameworkTable.AnyFormat.Read([Attribute("user", value)])), 0, 1 << 20);
+        Assert.InRange(Allocated(() => UnknownFramework.Format.Read(value)), 0, 1 << 20);
+        Assert.InRange(Allocated(() => UnknownFramework.Format.Read([Attribute("user", value)])), 0, 1 << 20);
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class ReadBudgetTests
         foreach (var count in counts)
         {
             var value = Bytes(Shapes[shape](count));
-            Check(FrameworkTable.AnyFormat, value, $"{count} times");
+            Check(UnknownFramework.Format, value, $"{count} times");
             Check(s_allSerializers, [.. Enumerable.Repeat(Attribute("user", value), count <= 30 ? 300 : 3)], $"{count} times");
         }
     }
@@ -146,7 +146,7 @@ public sealed class ReadBudgetTests
         for (var round = TestRun.Count(3_000, 100_000, 2_000_000); round > 0; round--)
         {
             var where = $"round {round}; {TestRun.Replay}";
-            var format = random.Next(2) == 0 ? FrameworkTable.AnyFormat : Pick(random, s_formats);
+            var format = random.Next(2) == 0 ? UnknownFramework.Format : Pick(random, s_formats);
             if (random.Next(8) > 0)
             {
                 Check(format, Next(), where);

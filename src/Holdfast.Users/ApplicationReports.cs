@@ -1,16 +1,18 @@
 using System.Collections.Concurrent;
 using Holdfast.Frameworks;
 using Holdfast.Observing;
+using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
+using Holdfast.Users.Recognition;
 using Holdfast.Users.Sampling;
 using static System.FormattableString;
 
-namespace Holdfast.Users.Recognition;
+namespace Holdfast.Users;
 
 /// <summary>Tells the status which applications have sessions here, and whether their logouts hold. It does no I/O. Thread-safe.</summary>
 /// <param name="areLogoutsFinal">False with <c>sessions.final_logout: 0s</c>.</param>
-internal sealed class ApplicationReports(bool areLogoutsFinal)
+internal sealed class ApplicationReports(bool areLogoutsFinal, Roster roster)
 {
     private const int MostShown = 20;
 
@@ -98,6 +100,10 @@ internal sealed class ApplicationReports(bool areLogoutsFinal)
                 false,
                 $"Logouts are not final on this storage. With --framework {framework.Name} they are, and each save costs two reads."
             ),
+            (_, { } framework) when Tombstones.WaitsForUpgrade(framework.Reuse, roster) => (
+                false,
+                "Logouts are not final until the last instance of version 0.7 is upgraded."
+            ),
             (_, { } framework) when lacksDelete => (
                 false,
                 "Logouts are not final, because the application only removes the user from the session. "
@@ -112,7 +118,7 @@ internal sealed class ApplicationReports(bool areLogoutsFinal)
     private Logouts? LogoutsOf(SessionKey key, KeyKind kind) =>
         (KeyShape.Of(key), kind) is var application && _logouts.TryGetValue(application, out var known) ? known
         : _logouts.Count < MostRemembered
-            ? _logouts.GetOrAdd(application, new Logouts(KeyNames.PatternOf([key], kind.Framework ?? FrameworkTable.Unknown)))
+            ? _logouts.GetOrAdd(application, new Logouts(KeyNames.PatternOf([key], kind.Framework ?? UnknownFramework.Row)))
         : null;
 
     private sealed class Logouts(string pattern)
