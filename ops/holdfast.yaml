@@ -13,7 +13,7 @@ listen_address: 127.0.0.1
 #access:
 #  file: /etc/holdfast/access
 
-# Sessions for Redis clients: most web frameworks. See docs/connect/redis.md.
+# Sessions for Redis clients: most web frameworks. Holdfast recognizes their sessions by itself. See docs/connect/frameworks.md.
 #redis:
 #  listen_port: 6379
 #  password_file: /run/credentials/holdfast.service/password   # see docs/operate/security.md

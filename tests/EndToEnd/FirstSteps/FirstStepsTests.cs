@@ -160,7 +160,7 @@ public sealed partial class FirstStepsTests : IDisposable
     [GeneratedRegex("^curl .*$", RegexOptions.Multiline)]
     private static partial Regex Curl();
 
-    [GeneratedRegex(@"^\$ redis-cli -p 6400 ([GS]ET .*)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\$ redis-cli -p 6400 ([GS]ET session:42.*)$", RegexOptions.Multiline)]
     private static partial Regex RedisCli();
 
     [GeneratedRegex("curl -i -X POST --data-binary 'hello' (http://\\S+)")]

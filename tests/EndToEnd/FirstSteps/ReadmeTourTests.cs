@@ -3,28 +3,29 @@ using Xunit;
 
 namespace Holdfast.Acceptance.FirstSteps;
 
-/// <summary>Types the lines of the README's first screen into a shell, and compares what they print. Only ports and times differ.</summary>
+/// <summary>Types the lines of the README's first screen into a shell, and compares what they print. Only the port differs.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed partial class ReadmeTourTests
 {
     private const string Program = "dotnet run --project src/Holdfast -c Release --";
 
     [Fact]
-    public async Task A_session_survives_a_kill_and_its_story_names_the_flush()
+    public async Task A_logout_holds_without_an_option_and_a_value_survives_a_kill()
     {
         ForeignProgram.SkipUnlessInstalled("/usr/bin/redis-cli");
         var readme = await File.ReadAllTextAsync(RepositoryRoot.Combine("README.md"));
         string[] blocks = [.. ConsoleBlock().Matches(readme).Select(block => block.Groups[1].Value)];
-        Assert.Equal(2, blocks.Length);
+        Assert.Equal(3, blocks.Length);
+        Assert.EndsWith("\n(nil)\n", blocks[0], StringComparison.Ordinal);
         Assert.Contains($"\n{Program} serve --redis 6400\n", readme, StringComparison.Ordinal);
         using TemporaryFolder folder = new();
 
         await using var first = Serve(folder.Path);
-        await TypeAsync(blocks[0], first, folder.Path);
+        await TypeAsync(blocks[0] + blocks[1], first, folder.Path);
         Assert.Equal(128 + 9, await first.ExitAsync());
 
         await using var second = Serve(folder.Path);
-        await TypeAsync(blocks[1], second, folder.Path);
+        await TypeAsync(blocks[2], second, folder.Path);
     }
 
     private static Testing.HoldfastProcess Serve(string folder) =>
@@ -38,17 +39,11 @@ public sealed partial class ReadmeTourTests
         await server.ServingAsync();
         foreach (Match step in Step().Matches(block))
         {
-            var command = step.Groups["command"].Value;
-            var printed = command.StartsWith(Program, StringComparison.Ordinal)
-                ? await RunHoldfastAsync(command[Program.Length..], folder)
-                : await RunInShellAsync(command, server.Redis!.Port, folder);
+            var printed = await RunInShellAsync(step.Groups["command"].Value, server.Redis!.Port, folder);
 
-            Assert.Equal(Timeless(step.Groups["output"].Value), Timeless(printed));
+            Assert.Equal(step.Groups["output"].Value.Trim(), printed.Trim());
         }
     }
-
-    private static async Task<string> RunHoldfastAsync(string arguments, string folder) =>
-        (await Testing.HoldfastProcess.RunAsync(folder, arguments.Trim().Split(' '), Settings(folder))).Output;
 
     /// <summary>With <c>--no-raw</c>, redis-cli prints as it does on a terminal.</summary>
     private static async Task<string> RunInShellAsync(string command, int port, string folder)
@@ -57,14 +52,9 @@ public sealed partial class ReadmeTourTests
         return (await ForeignProgram.RunAsync(folder, "bash", "-c", line)).Printed;
     }
 
-    private static string Timeless(string text) => Time().Replace(text.Trim(), "TIME");
-
     [GeneratedRegex("```console\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex ConsoleBlock();
 
     [GeneratedRegex(@"^\$ (?<command>.+)\n(?<output>(?:[^$].*\n)*)", RegexOptions.Multiline)]
     private static partial Regex Step();
-
-    [GeneratedRegex(@"\d\d:\d\d:\d\dZ")]
-    private static partial Regex Time();
 }

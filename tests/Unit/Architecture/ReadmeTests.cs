@@ -19,7 +19,7 @@ public sealed partial class ReadmeTests
         {
             if (block.StartsWith("holdfast serve ", StringComparison.Ordinal))
             {
-                continue; // FrameworkPageTests checks these lines
+                continue; // a command, and no part of an application
             }
 
             var parts = FirstLine().Match(block);

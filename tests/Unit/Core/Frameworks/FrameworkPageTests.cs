@@ -11,6 +11,7 @@ public sealed class FrameworkPageTests
         "<!-- Written by a test: `HOLDFAST_WRITE_PAGES=1 ./test Unit`. It fails when the tables and the program differ. -->\n";
 
     private static readonly string s_guide = File.ReadAllText(RepositoryRoot.Combine("docs/connect/frameworks.md"));
+    private static readonly string s_readme = File.ReadAllText(RepositoryRoot.Combine("README.md"));
 
     [Fact]
     public void The_reference_has_the_table()
@@ -27,41 +28,35 @@ public sealed class FrameworkPageTests
     }
 
     [Fact]
-    public void Each_section_of_the_guide_begins_with_the_line_and_says_what_a_final_logout_needs() =>
+    public void The_guide_says_for_each_framework_what_its_logout_must_call_and_what_else_it_needs() =>
         Assert.All(FrameworkTable.All, row =>
         {
             var section = Regex.Match(s_guide, $@"(?s)\n## {Regex.Escape(row.Title)}\n\n(.*?)(\n## |\z)").Groups[1].Value;
             var text = section is "" ? Regex.Match(s_guide, $@"\n\| {Regex.Escape(row.Title)}\b.*").Value : section;
+            var words = Regex.Replace(text, @"`|\[|\]\([^)]*\)", "");
 
-            Assert.Matches(
-                section is ""
-                    ? $@"^\n\|[^|]+\| `--framework {row.Name}` "
-                    : $@"^```sh\nholdfast serve .*--framework {row.Name}\n",
-                text
-            );
-            Assert.Contains(
-                row.NeedsForFinalLogouts ?? row.DeletedBy!,
-                Regex.Replace(text, @"`|\[|\]\([^)]*\)", ""),
-                StringComparison.Ordinal
-            );
+            Assert.True(words is not "", $"The guide has no section and no row for {row.Title}.");
+            Assert.Contains(row.DeletedBy ?? "", words, StringComparison.Ordinal);
+            Assert.Contains(row.NeedsForFinalLogouts ?? "", words, StringComparison.Ordinal);
         });
 
     [Fact]
     public void The_README_names_each_framework_that_has_a_section()
     {
-        var rows = Regex.Matches(
-            File.ReadAllText(RepositoryRoot.Combine("README.md")),
-            @"\n\| \[([^\],]+)[^|]*\| `--framework (\w+)` \|"
-        );
+        var rows = Regex.Matches(s_readme.Split("\n## Your framework\n")[1].Split("\n## ")[0], @"\n\| \[([^\],]+)");
 
         Assert.Equal(
             FrameworkTable
-                .All.Where(row => s_guide.Contains($"\n## {row.Title}\n", StringComparison.Ordinal))
-                .Select(row => (row.Title, row.Name))
-                .Order(),
-            rows.Select(row => (row.Groups[1].Value, row.Groups[2].Value)).Distinct().Order()
+                .All.Select(row => row.Title)
+                .Where(title => s_guide.Contains($"\n## {title}\n", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal),
+            rows.Select(row => row.Groups[1].Value).Distinct().Order(StringComparer.Ordinal)
         );
     }
+
+    [Fact]
+    public void Neither_the_README_nor_the_guide_asks_for_the_name_of_a_framework() =>
+        Assert.DoesNotContain("--framework", s_readme + s_guide, StringComparison.Ordinal);
 
     [Fact]
     public void The_guide_warns_of_exactly_the_frameworks_that_may_drop_the_cookie()
