@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.AspNetCore;
 using Holdfast.Acceptance.Programs;
@@ -17,11 +18,6 @@ internal sealed partial record Framework(
     Func<Application, Task<string>> ReadVersions
 )
 {
-    private const string ExpressVersions = """
-        ['express', 'express-session', 'connect-redis', 'redis']
-          .map((name) => `${name} ${JSON.parse(fs.readFileSync(`node_modules/${name}/package.json`)).version}`).join(', ')
-        """;
-
     private const string DjangoVersions = """
         import django, redis
         print(f"Django {django.__version__}, redis-py {redis.__version__}")
@@ -45,12 +41,7 @@ internal sealed partial record Framework(
 
     public static IReadOnlyList<Framework> All { get; } =
     [
-        new(
-            "express",
-            "Express",
-            store => Application.ExpressAsync(store, Source("express.mjs")),
-            Run("node", "-p", ExpressVersions)
-        ),
+        new("express", "Express", store => Application.ExpressAsync(store, Source("express.mjs")), ReadExpressVersionsAsync),
         new("django", "Django", Application.DjangoAsync, Run(Application.DjangoPython, "-c", DjangoVersions)),
         new("php", "PHP", store => Application.PhpRedisAsync(store, Source("php.php")), Run("php", "-r", PhpVersions)),
         new(
@@ -102,12 +93,43 @@ internal sealed partial record Framework(
         );
 
     /// <summary>The columns of the whole day.</summary>
-    public static IReadOnlyList<Framework> OfWholeDay { get; } = [.. All, WithPackage];
+    public static IReadOnlyList<Framework> OfWholeDay { get; } =
+    [
+        .. All,
+        WithPackage,
+        All.Single(usual => usual.Name == "php") with
+        {
+            Name = "php-strict",
+            Title = "PHP with strict mode",
+            Setup = "strict",
+        },
+        new(
+            "express-prefix",
+            "Express with a prefix",
+            store => Application.ExpressAsync(store, Source("express-prefix.mjs")),
+            ReadExpressVersionsAsync
+        ),
+        OnNode("better-auth", "Better Auth", "better-auth.mjs", "better-auth", "@better-auth/redis-storage", "ioredis"),
+        new("gitea", "Gitea", CreateGiteaAsync, Run(GiteaProgram, "--version")) { WaitsForStore = false },
+    ];
 
-    /// <summary>The value of <c>sessions.frameworks</c> in the game day.</summary>
-    public static string AllNames => string.Join(',', All.Select(framework => framework.NameInHoldfast));
+    /// <summary>They meet the slow pages, but take part in an event only if it names them.</summary>
+    public static IReadOnlyList<Framework> OutsideWholeDay { get; } =
+    [
+        OnNode("fastify", "Fastify", "fastify.mjs", "fastify", "@fastify/session", "connect-redis", "redis"),
+        OnNode("fastify-older", "Fastify with an older plugin", "fastify.mjs", "fastify", "fastify-session-before-cas") with
+        {
+            Setup = "older",
+        },
+        OnNode("koa", "Koa", "koa.mjs", "koa", "koa-session", "koa-redis"),
+        OnNode("koa-generic", "Koa with generic sessions", "koa.mjs", "koa", "koa-generic-session", "koa-redis") with
+        {
+            Setup = "generic",
+        },
+        OnNode("authjs", "Auth.js", "authjs.mjs", "@auth/core", "@auth/unstorage-adapter", "unstorage", "ioredis"),
+    ];
 
-    public string NameInHoldfast => Name.Split('-')[0];
+    private static string GiteaProgram => RepositoryRoot.Combine("artifacts", "tools", "gitea", "bin", "gitea");
 
     public string Setup { get; private init; } = "usual";
 
@@ -115,9 +137,38 @@ internal sealed partial record Framework(
     public bool WaitsForStore { get; init; } = true;
 
     public static Framework Named(string name) =>
-        Assert.Single([.. OfWholeDay, .. WithLocks, WithGuard], one => one.Name == name);
+        Assert.Single([.. OfWholeDay, .. OutsideWholeDay, .. WithLocks, WithGuard], one => one.Name == name);
 
-    private static string Source(string file) => RepositoryRoot.Combine("tests", "EndToEnd", "GameDay", "Applications", file);
+    private static string Source(params string[] path) =>
+        RepositoryRoot.Combine(["tests", "EndToEnd", "GameDay", "Applications", .. path]);
+
+    private static Framework OnNode(string name, string title, string file, params string[] packages) =>
+        new(
+            name,
+            title,
+            store => Application.NodeAsync(store, Source("node", file)),
+            _ => ReadNodeVersionsAsync(Source("node"), packages)
+        );
+
+    private static Task<Application> CreateGiteaAsync(Uri store)
+    {
+        ForeignProgram.Require(File.Exists(GiteaProgram), "Gitea is missing; tests/install --long installs it with micromamba");
+        return Application.NodeAsync(store, Source("node", "gitea.mjs"), GiteaProgram, $"{Ports.Free()}");
+    }
+
+    private static Task<string> ReadExpressVersionsAsync(Application application) =>
+        ReadNodeVersionsAsync(application.Folder, ["express", "express-session", "connect-redis", "redis"]);
+
+    private static async Task<string> ReadNodeVersionsAsync(string folder, string[] packages)
+    {
+        var files = await Task.WhenAll(
+            packages.Select(name => File.ReadAllTextAsync(Path.Combine(folder, "node_modules", name, "package.json")))
+        );
+        return string.Join(
+            ", ",
+            files.Select(file => JsonNode.Parse(file)!).Select(package => $"{package["name"]} {package["version"]}")
+        );
+    }
 
     private static Func<Application, Task<string>> Run(string program, params string[] arguments) =>
         async application =>

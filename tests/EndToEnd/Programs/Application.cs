@@ -142,6 +142,13 @@ internal sealed class Application : IDisposable
         return application;
     }
 
+    /// <summary>A program of Node.js with the packages of its own folder. Its first argument is its address.</summary>
+    public static async Task<Application> NodeAsync(Uri store, string source, params string[] arguments)
+    {
+        await ForeignProgram.RequireNodePackagesAsync(Path.GetDirectoryName(source)!);
+        return new(store, "node", address => [source, address, .. arguments]);
+    }
+
     public static async Task<Application> SortedSetsAsync(Uri store)
     {
         string folder = Source("sorted-sets");

@@ -65,7 +65,7 @@ internal static class MachineEvents
                 },
                 Event.Of("proxy-upgrade", "the proxy is restarted under systemd", () => new ShippedSite(), RestartProxyAsync) with
                 {
-                    MayLoseUsersOf = ["rails", "django"],
+                    MayLoseUsersOf = ["rails", "php-strict", "django"],
                 },
             ]
         select happening with
@@ -106,12 +106,12 @@ internal static class MachineEvents
             await LosePrimaryAsync(site, await site.RankAsync());
         });
 
-    /// <summary>For a while no machine can answer a read, and Rails waits only a second.</summary>
+    /// <summary>For a while no machine can answer a read, and Rails waits only a second. Strict PHP replaces the cookie after a failed read.</summary>
     private static Event Outage(string name, string title, Func<ShippedSite, Task> happen) =>
         BeforeLoss(name, title, happen) with
         {
             MustKeepUsers = false,
-            MayLoseUsersOf = ["rails"],
+            MayLoseUsersOf = ["rails", "php-strict"],
         };
 
     /// <summary>It returns only when a write has been committed without it.</summary>

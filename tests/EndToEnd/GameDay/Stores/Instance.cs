@@ -3,7 +3,7 @@ using Holdfast.Admin;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 
-/// <summary>One Holdfast with the shipped timeouts. It has the same ports at each start.</summary>
+/// <summary>One Holdfast with the shipped timeouts, and no setting about frameworks. It has the same ports at each start.</summary>
 internal sealed class Instance : IAsyncDisposable
 {
     private readonly string _storage;
@@ -19,9 +19,6 @@ internal sealed class Instance : IAsyncDisposable
         (Port, RedisPort) = holdsPorts ? (_held[0].Port, _held[1].Port) : (Ports.Free(), Ports.Free());
     }
 
-    /// <summary>The value of <c>sessions.frameworks</c>; null for none.</summary>
-    public string? Frameworks { get; init; } = Framework.AllNames;
-
     public int Port { get; }
 
     public int RedisPort { get; }
@@ -32,7 +29,7 @@ internal sealed class Instance : IAsyncDisposable
 
     public async Task StartAsync() =>
         _process = await HoldfastProcess.StartAsShippedAsync(
-            Frameworks is null ? _storage : $"{_storage}\nsessions.frameworks: {Frameworks}",
+            _storage,
             Port,
             RedisPort,
             [.. _held.Select(port => port.Descriptor)]

@@ -33,7 +33,6 @@ internal sealed class PackagedInstance : IStore
             redis.listen_port: {{port}}
             admin: {listen_port: {{Admins[0].Port}}, socket: admin.sock}
             storage.embedded.path: data
-            sessions.frameworks: {{Framework.AllNames}}
             """
         );
         _systemd = await RealSystemd.BootAsShippedAsync(_folder.Path, await FindProgramAsync());
