@@ -60,9 +60,13 @@ public sealed class LostUsersTests
     [InlineData("aspnetcore")]
     public async Task A_flush_raises_the_alarm_before_any_user_returns(string framework)
     {
-        await using SingleInstance store = new(holdsPorts: false);
-        await store.StartAsync();
-        using var application = await StartAsync(framework, store.Instance, workers: 1);
+        using TemporaryFolder folder = new();
+        await using Instance instance = new(
+            $"storage.embedded.path: {folder.Combine("data")}\nredis.allow_flush: true",
+            holdsPorts: false
+        );
+        await instance.StartAsync();
+        using var application = await StartAsync(framework, instance, workers: 1);
         for (var user = 0; user < 12; user++)
         {
             using Browser browser = new(application.Address);
@@ -70,18 +74,15 @@ public sealed class LostUsersTests
         }
 
         await Eventually.TrueAsync(
-            async () => (await store.Instance.ReadStatusAsync()).Users!.SessionKeys is [{ Basis: "setting" }],
+            async () => (await instance.ReadStatusAsync()).Users!.SessionKeys is [{ Basis: "certain" }],
             "the keys of the sessions"
         );
-        Assert.Equal(0, (await store.Instance.ReadStatusAsync()).Users!.Logouts);
-        await using var redis = await RedisSocket.ConnectAsync(store.Redis);
+        Assert.Equal(0, (await instance.ReadStatusAsync()).Users!.Logouts);
+        await using var redis = await RedisSocket.ConnectAsync(instance.Process.Redis!);
 
         await redis.AskAsync("FLUSHALL");
 
-        await Eventually.TrueAsync(
-            async () => (await store.Instance.ReadStatusAsync()).Users!.Loss?.Cause == "flush",
-            "the alarm"
-        );
+        await Eventually.TrueAsync(async () => (await instance.ReadStatusAsync()).Users!.Loss?.Cause == "flush", "the alarm");
     }
 
     [Fact]
