@@ -68,7 +68,7 @@ internal sealed class ClusterEntries(
     }
 
     protected override ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken) =>
-        DeleteAsync(delete.Key, delete.Fences?[0], delete.Lead, earlier: null, cancellationToken);
+        DeleteAsync(delete.Key, delete.Fences?[0], TimeSpan.FromSeconds(delete.LeadSeconds), earlier: null, cancellationToken);
 
     protected override ConditionalWrites BeginConditional(Fence? fence)
     {

@@ -88,8 +88,8 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a put or a renewal whose value is a session. A store that seals its values notes that beside the seal.</summary>
     internal bool IsSession { get; init; }
 
-    /// <summary>For a delete on a store with <see cref="IWriteTimestamps"/>: it also wins over the writes that follow within this time.</summary>
-    internal TimeSpan Lead { get; init; }
+    /// <summary>For a delete on a store with <see cref="IWriteTimestamps"/>: it also wins over the writes of so many seconds after it.</summary>
+    internal ushort LeadSeconds { get; init; }
 
     /// <summary>True for the delete of a key that is renamed, and for the put of its new name.</summary>
     internal bool IsOfRename { get; init; }

@@ -40,7 +40,7 @@ internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long Expire
     /// <summary>The value afterwards. It is valid only during the call that gets this use.</summary>
     public ValueView Value
     {
-        get => Served is null ? field : ValueView.Of(Served.ToMemory());
+        get => Served?.TryPeek(out _) is true ? ValueView.Of(Served.ToMemory()) : field;
         init;
     } = ValueView.Unknown;
 

@@ -301,7 +301,7 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
-            Lead = FinalLogout is { Protection: Protection.LaterDelete } logout ? logout.Ttl : default,
+            LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout ? (ushort)logout.Ttl.TotalSeconds : default,
             IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
             Leeway = Terms.Leeway,
             Slack = Terms.Slack,

@@ -12,8 +12,8 @@ internal sealed partial class Transaction
     /// <summary>The record of each database that the attempt flushes; null for none.</summary>
     public SortedList<int, KeyRecord>? Flushes { get; private set; }
 
-    /// <summary>A change of one of Holdfast's own records, which an atomic commit takes along; null for none.</summary>
-    public Change? OwnChange { get; set; }
+    /// <summary>Changes of Holdfast's own records, which an atomic commit takes along.</summary>
+    public Change[] OwnChanges { get; set; } = [];
 
     /// <summary>Returns whether the key had an entry. On a store without conditions it reads nothing, and returns true.</summary>
     /// <remarks>

@@ -352,7 +352,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         _expected?.Clear();
         UsedPages?.Clear();
         (Flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
-        (UsedOutbox, LazyReads, OwnChange, Changes) = (null, null, null, Changes.None);
+        (UsedOutbox, LazyReads, OwnChanges, Changes) = (null, null, [], Changes.None);
         IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
     }

@@ -7,9 +7,9 @@ namespace Holdfast.Transactions.Committing;
 
 /// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
 /// <remarks>The guards are conditions of that call. The commit reads the tombstones themselves only after a conflict.</remarks>
-/// <param name="own">As <see cref="Transaction.OwnChange"/>.</param>
+/// <param name="own">As <see cref="Transaction.OwnChanges"/>.</param>
 /// <param name="pages">Null for a transaction without paged collections.</param>
-internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, Change? own, TransactionPages? pages)
+internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, Change[] own, TransactionPages? pages)
     : Commit(request, plan)
 {
     /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
@@ -104,13 +104,15 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private Change[] ListChanges(List<Change>? records)
     {
-        var ofEndAll = own ?? (SavesSession ? Ended.ToCheck() : null);
-        var changes = BuildChanges(spare: receipts.Length + (records?.Count ?? 0) + (ofEndAll is null ? 0 : 1) + Guards.Length);
-        receipts.AsSpan().CopyTo(changes.AsSpan(Flushed.Length + Slots.Length));
-        records?.CopyTo(changes, Flushed.Length + Slots.Length + receipts.Length);
-        if (ofEndAll is { } change)
+        var checksEnded = SavesSession;
+        var changes = BuildChanges(spare: receipts.Length + own.Length + (records?.Count ?? 0) + (checksEnded ? 1 : 0) + Guards.Length);
+        var rest = changes.AsSpan(Flushed.Length + Slots.Length);
+        receipts.CopyTo(rest);
+        own.CopyTo(rest[receipts.Length..]);
+        records?.CopyTo(rest[(receipts.Length + own.Length)..]);
+        if (checksEnded)
         {
-            changes[^(Guards.Length + 1)] = change;
+            changes[^(Guards.Length + 1)] = Ended.ToCheck();
         }
 
         for (var index = 1; index <= Guards.Length; index++)

@@ -109,15 +109,7 @@ internal ref struct GuardPlan
         if (isFinal)
         {
             var key = Tombstones.FinalKeyOf(slot.Key);
-            Add(
-                logout is null
-                    ? new(key, slot.Alone, arrival)
-                    : new(key, [], arrival)
-                    {
-                        Leaves = TombstoneKind.Final,
-                        FinalUntilMs = arrival.NowMs + (long)logout.Ttl.TotalMilliseconds,
-                    }
-            );
+            Add(logout is null ? new(key, slot.Alone, arrival) : TombstoneGuard.OfFinalLogout(key, arrival, logout.Ttl));
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class OperatorFlush(SessionService service, int[] databases, Lis
 
         if (lists.Count > 0)
         {
-            Transaction.OwnChange = (await EndedLists.ReadAsync(Calls.ReadRecordAsync)).Add(lists, Service.Store.NowMs);
+            Transaction.OwnChanges = [(await EndedLists.ReadAsync(Calls.ReadRecordAsync)).Add(lists, Service.Store.NowMs)];
         }
     }
 }

@@ -14,11 +14,8 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
     /// <summary>The tombstone that the commit leaves; null for none.</summary>
     public TombstoneKind? Leaves { get; init; }
 
-    /// <summary>For a final tombstone that the commit leaves: when it expires.</summary>
-    public long FinalUntilMs { get; init; }
-
-    /// <summary>The final tombstone that the commit stores, because its save begins the next session under the same id; null for none.</summary>
-    private Tombstone? Reused { get; init; }
+    /// <summary>The final tombstone that the commit stores; null for none.</summary>
+    private FinalPut? Final { get; init; }
 
     /// <inheritdoc cref="Tombstone.Connection"/>
     public long Connection { get; init; }
@@ -31,6 +28,14 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
 
     /// <summary>What the last read has found.</summary>
     public Tombstone? Found => Read?.Tombstone;
+
+    /// <summary>The guard of a logout that leaves a final tombstone.</summary>
+    public static TombstoneGuard OfFinalLogout(SessionKey key, Arrival arrival, TimeSpan ttl) =>
+        new(key, [], arrival)
+        {
+            Leaves = TombstoneKind.Final,
+            Final = new(new(TombstoneKind.Final, arrival.NowMs), arrival.NowMs + (long)ttl.TotalMilliseconds),
+        };
 
     /// <summary>Returns the guard with the store's answer, and disposes of the answer's value.</summary>
     public TombstoneGuard After(Entry? entry, long nowMs)
@@ -46,8 +51,7 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
             ? this
             : this with
             {
-                Reused = passed with { ReusedAtMs = Arrival.EarliestMs },
-                FinalUntilMs = Math.Max(Read?.Basis.EndsAtMs ?? 0, list?.EndsAtMs ?? 0),
+                Final = new(passed with { ReusedAtMs = Arrival.EarliestMs }, Math.Max(Read?.Basis.EndsAtMs ?? 0, list?.EndsAtMs ?? 0)),
             };
 
     /// <summary>The change of the tombstone's entry. Its condition fails if another logout has come in between.</summary>
@@ -66,21 +70,20 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
 
     private Change ToFinalChange()
     {
-        if (Leaves is not null)
-        {
-            return Tombstones.FinalPutOf(Key, new(TombstoneKind.Final, Arrival.NowMs), FinalUntilMs);
-        }
-
         if (IsRemoved)
         {
             return new(ChangeKind.Delete, Key);
         }
 
         // A logout changes the session in the same commit as the tombstone, so the session's lock covers a mere check.
-        var change = Reused is { } reused
-            ? Tombstones.FinalPutOf(Key, reused, FinalUntilMs)
+        var change = Final is var (tombstone, untilMs)
+            ? Tombstones.FinalPutOf(Key, tombstone, untilMs)
             : new(ChangeKind.Check, Key) { IsRecord = true };
-        return change with { Condition = Read is null ? Condition.Absent : Condition.SameValue, Basis = Read?.Basis ?? default };
+        var condition =
+            Leaves is not null ? Condition.Always
+            : Read is null ? Condition.Absent
+            : Condition.SameValue;
+        return change with { Condition = condition, Basis = Read?.Basis ?? default };
     }
 
     private Change ToTimedChange()
@@ -110,6 +113,8 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
             EndsAtMs = timeMs + Tombstone.RetentionMs,
         };
     }
+
+    private sealed record FinalPut(Tombstone Tombstone, long UntilMs);
 
     private sealed record Reading(Entry Basis, Tombstone Tombstone, long AtMs);
 }

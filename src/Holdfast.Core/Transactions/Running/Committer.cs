@@ -74,7 +74,7 @@ internal static class Committer
                     work,
                     work.Plan,
                     work.Plan.NeedsReceipts ? work.ListReceipts() : [],
-                    transaction.OwnChange,
+                    transaction.OwnChanges,
                     transaction.UsedPages
                 )
             ),
