@@ -84,7 +84,11 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             ExpiredEntries = _expired,
             FreeSpace = Room,
         };
-        _batch = new(_current, recent, cache, renewals, ids, folder.Format) { LastTombstoneEndMs = folder.Opener.TombstoneEndMs };
+        _batch = new(_current, recent, cache, renewals, ids, folder.Format)
+        {
+            LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
+            FinalTombstones = new(folder.Opener.IsNewStore),
+        };
         _commitThread = new CommitThread(
             folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {

@@ -38,6 +38,9 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
     /// <summary>As long as a page usually may take. Meanwhile, an application that reuses the session id cannot log that browser in.</summary>
     public const long OperatorLeadMs = TimeSpan.MillisecondsPerMinute;
 
+    /// <summary>The limit of <c>sessions.final_logout</c>.</summary>
+    public const long LongestFinalMs = TimeSpan.MillisecondsPerHour;
+
     /// <summary>For a final tombstone: when the next session was first saved under the same id; 0 if none was.</summary>
     public long ReusedAtMs
     {

@@ -120,7 +120,9 @@ internal sealed class Framework(string name, string title)
     /// <summary>Whether a value without marks can still be its session. A plain value that lacks them belongs to the site's cache.</summary>
     /// <remarks>ASP.NET Core has no prefix, so its name would take each cached GUID. Without final logouts, a name gains nothing.</remarks>
     public bool MayHaveWritten(in ValueView value) =>
-        AllowsFinalLogouts && (Shape & value.Shape) != 0 && !(MarksEverySession && (value.Fields is not null || value.Bytes is [(byte)'{', ..]));
+        AllowsFinalLogouts
+        && (Shape & value.Shape) != 0
+        && !(MarksEverySession && (value.Fields is not null || value.Bytes is [(byte)'{', ..]));
 
     /// <summary>Whether the expiry of a key tells this framework that a session has timed out.</summary>
     public bool IsTimer(ReadOnlySpan<byte> key) => TimerKey?.Matches(key, Id) is true;

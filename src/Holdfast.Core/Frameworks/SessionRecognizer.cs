@@ -12,12 +12,13 @@ namespace Holdfast.Frameworks;
 /// <param name="named"><c>sessions.frameworks</c>.</param>
 /// <param name="listed"><c>sessions.final_logout_prefixes</c>.</param>
 internal sealed class SessionRecognizer(
-    IEnumerable<Framework> frameworks,
+    IReadOnlyList<Framework> frameworks,
     IEnumerable<NamedFramework> named,
     IEnumerable<string> listed
 )
 {
     private readonly Framework[] _frameworks = [.. frameworks];
+    private readonly Framework[] _withOwnKeys = [.. frameworks.Where(framework => framework.UnmistakableId is not null)];
     private readonly NamedFramework[] _named = [.. named];
     private readonly byte[][] _listed = [.. listed.Select(Encoding.UTF8.GetBytes)];
 
@@ -79,7 +80,7 @@ internal sealed class SessionRecognizer(
 
     private Framework? FindByKey(ReadOnlySpan<byte> name, ValueShape shape)
     {
-        foreach (var framework in _frameworks)
+        foreach (var framework in _withOwnKeys)
         {
             if ((framework.Shape & shape) != 0 && framework.HasUnmistakableKey(name))
             {

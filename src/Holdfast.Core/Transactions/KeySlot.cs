@@ -235,7 +235,9 @@ internal sealed class KeySlot
     {
         if (!_isRecognized)
         {
-            var mayBeSession = Change is ChangeKind.Put or ChangeKind.Renew && recognizer.MayBeSession(Key);
+            // The view of a string costs nothing. For any other value, the key first says whether that is worth it.
+            var mayBeSession =
+                Change is ChangeKind.Put or ChangeKind.Renew && (Value is StringValue || recognizer.MayBeSession(Key));
             (Session, _isRecognized) = (mayBeSession ? recognizer.Recognize(Key, View) : null, true);
         }
 
@@ -301,7 +303,9 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
-            LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout ? (ushort)logout.Ttl.TotalSeconds : default,
+            LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout
+                ? (ushort)logout.Ttl.TotalSeconds
+                : default,
             IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
             Leeway = Terms.Leeway,
             Slack = Terms.Slack,

@@ -114,7 +114,10 @@ internal sealed partial class Transaction
     /// <param name="mayDelete">True if the command may delete the key. The value then tells whether that is the logout of a session.</param>
     public void Expect(SessionKey key, Reads reads, bool mayDelete = false)
     {
-        reads = mayDelete && MayEndSession(key) && service.Recognizer.Recognize(key, ValueView.Unknown) is not { IsListed: true } ? Reads.Values : reads;
+        reads =
+            mayDelete && MayEndSession(key) && service.Recognizer.Recognize(key, ValueView.Unknown) is not { IsListed: true }
+                ? Reads.Values
+                : reads;
 
         // Any other store would read them one by one, and needs no read for some commands.
         if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.Snapshots))

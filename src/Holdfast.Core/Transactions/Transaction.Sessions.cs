@@ -18,7 +18,6 @@ internal sealed partial class Transaction
 
         if (
             _slots.Find(key) is { Exists: true, Value: { } value }
-            && service.Tombstones.OfPages.MayBeSession(key)
             && service.Tombstones.OfPages.Recognize(key, ValueView.Of(value)) is not null
         )
         {
@@ -44,7 +43,9 @@ internal sealed partial class Transaction
         }
 
         var name = Tombstones.FinalKeyOf(key);
-        var found = (await Calls.ReadRecordAsync(name)).Bytes is { } stored ? Tombstone.Decode(stored) : tombstones.Unsaved.Find(name);
+        var found = (await Calls.ReadRecordAsync(name)).Bytes is { } stored
+            ? Tombstone.Decode(stored)
+            : tombstones.Unsaved.Find(name);
         return Tombstones.Latest(found, await tombstones.Ended.FindAsync(Calls.ReadRecordAsync, key)) is { } tombstone
             && tombstones.Final.Stops(tombstone, session, loadedAtMs);
     }
@@ -90,9 +91,7 @@ internal sealed partial class Transaction
         var session = service.Recognizer.Recognize(slot.Key, value);
 
         // A tombstone drops nothing but sessions. So it does no harm to a hash that is not in memory, and that may be one.
-        session ??= value is { Shape: ValueShape.Hash, Fields: null }
-            ? new(UnknownFramework.Row, IsCertain: false, value)
-            : null;
+        session ??= value is { Shape: ValueShape.Hash, Fields: null } ? new(UnknownFramework.Row, IsCertain: false, value) : null;
         slot.PlanFinalLogout(session is null ? null : service.Tombstones.PlanLogout(slot.Key, session.Value));
     }
 

@@ -25,7 +25,11 @@ internal readonly struct UserNotes(Transaction transaction)
                     Misses = slot.Usage.Misses,
                     Size = slot.Value?.Size ?? slot.Body.Length,
                     Value = slot.Session?.Value ?? (slot.Value is null ? ValueView.Unknown : slot.View),
-                    Served = slot is { IsBorrowed: true, Change: ChangeKind.Check, Basis.Kind: EntryKind.Bytes } && transaction.Service.Recognizer.MayBeSession(slot.Key) ? slot.Basis.Value.Value : null,
+                    Served =
+                        slot is { IsBorrowed: true, Change: ChangeKind.Check, Basis.Kind: EntryKind.Bytes }
+                        && transaction.Service.Recognizer.MayBeSession(slot.Key)
+                            ? slot.Basis.Value.Value
+                            : null,
                     IsStoppedSave = slot.DroppedBy is not null,
                 };
                 users.NoteUse(slot.Key, use, slot.Requester, transaction.NowMs);

@@ -42,6 +42,8 @@ internal sealed class CommitBatch(
     /// <summary>No tombstone expires later, so a write reads its key's only if a logout has overtaken it. Null while that is unknown.</summary>
     public long? LastTombstoneEndMs { get; set; }
 
+    public required FinalTombstoneFilter FinalTombstones { private get; init; }
+
     /// <inheritdoc cref="DiskSpaceMonitor.IsAtBound"/>
     public bool IsAtBound { get; set; }
 
@@ -85,6 +87,7 @@ internal sealed class CommitBatch(
                     break;
                 case ChangeKind.Put:
                     LastTombstoneEndMs = Math.Max(LastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
+                    FinalTombstones.Add(change, nowMs);
                     PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsSession, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
@@ -236,7 +239,7 @@ internal sealed class CommitBatch(
         foreach (ref readonly Change change in request.Changes)
         {
             bool hasNoLaterTombstone = change.IgnoresUpToMs > 0 && change.IgnoresUpToMs >= LastTombstoneEndMs;
-            if (change.Condition == Condition.Always || hasNoLaterTombstone || _absent.Satisfies(change))
+            if (change.Condition == Condition.Always || hasNoLaterTombstone || FinalTombstones.Satisfies(change, nowMs) || _absent.Satisfies(change))
             {
                 continue;
             }

@@ -27,8 +27,9 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
         var client = Example.Client is { Length: > 0 } address ? $"the client {address}" : "the application";
         return Example.Cause switch
         {
-            LossCause.Flush => $"{Wording.Flush(Database, record, nowMs)} Give that application's cache another database, and remove "
-                + "'redis.allow_flush: true' if you have set it.",
+            LossCause.Flush =>
+                $"{Wording.Flush(Database, record, nowMs)} Give that application's cache another database, and remove "
+                    + "'redis.allow_flush: true' if you have set it.",
             LossCause.BulkDelete =>
                 $"They were deleted in bulk at {time} by {record.By}. Look there for a job that clears keys by a pattern.",
             LossCause.ChangedPrefix =>

@@ -20,19 +20,30 @@ public sealed class DefaultsOnEnginesTests(SharedPostgres postgres) : IClassFixt
         var url = isPostgres ? (await postgres.NewSchemaAsync()).Url : null;
 
         await RunAndKillAsync(async (_, client) => await client.AskAsync("SET", Key, Session, "EX", "600"));
-        await RunAndKillAsync(async (holdfast, client) =>
-        {
-            Assert.StartsWith("-NOPERM database 0 has live sessions", await client.AskAsync("FLUSHDB"), StringComparison.Ordinal);
-            var (code, output) = await holdfast.RunAsync("sessions", "end-all", "--yes");
-            Assert.True(code == 0, output);
-        });
-        await RunAndKillAsync(async (_, client) =>
-        {
-            Assert.Equal("+OK\r\n", await client.AskAsync("SET", Key, Session, "EX", "600"));
-            Assert.Equal("+OK\r\n", await client.AskAsync("FLUSHDB"));
-            await client.AskAsync("MSET", Key, Session, NewKey, Session);
-            Assert.Equal((":0\r\n", ":1\r\n"), (await client.AskAsync("EXISTS", Key), await client.AskAsync("EXISTS", NewKey)));
-        });
+        await RunAndKillAsync(
+            async (holdfast, client) =>
+            {
+                Assert.StartsWith(
+                    "-NOPERM database 0 has live sessions",
+                    await client.AskAsync("FLUSHDB"),
+                    StringComparison.Ordinal
+                );
+                var (code, output) = await holdfast.RunAsync("sessions", "end-all", "--yes");
+                Assert.True(code == 0, output);
+            }
+        );
+        await RunAndKillAsync(
+            async (_, client) =>
+            {
+                Assert.Equal("+OK\r\n", await client.AskAsync("SET", Key, Session, "EX", "600"));
+                Assert.Equal("+OK\r\n", await client.AskAsync("FLUSHDB"));
+                await client.AskAsync("MSET", Key, Session, NewKey, Session);
+                Assert.Equal(
+                    (":0\r\n", ":1\r\n"),
+                    (await client.AskAsync("EXISTS", Key), await client.AskAsync("EXISTS", NewKey))
+                );
+            }
+        );
 
         async Task RunAndKillAsync(Func<HoldfastProcess, RedisSocket, Task> use)
         {

@@ -62,8 +62,18 @@ internal sealed class SimulatedStorage : IEntryStore
                         ExpiresAtMs = expiresAtMs,
                         TtlSeconds = ttlSeconds,
                     }
-                    : new(expiresAtMs, ttlSeconds, size, hasLogin) { Value = value ?? ValueView.Of("cached"u8.ToArray().AsMemory()) };
-            client.Note(key, new(KeyRead.None, write, Entries[key].Expiry) { Size = write == KeyWrite.Renew ? 0 : size, Value = Entries[key].Value });
+                    : new(expiresAtMs, ttlSeconds, size, hasLogin)
+                    {
+                        Value = value ?? ValueView.Of("cached"u8.ToArray().AsMemory()),
+                    };
+            client.Note(
+                key,
+                new(KeyRead.None, write, Entries[key].Expiry)
+                {
+                    Size = write == KeyWrite.Renew ? 0 : size,
+                    Value = Entries[key].Value,
+                }
+            );
         }
     }
 

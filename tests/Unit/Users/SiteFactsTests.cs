@@ -56,7 +56,10 @@ public sealed class SiteFactsTests : IDisposable
     {
         _watch = StartInstance(named is null ? null : TestService.Naming(named));
         var server = ServerOf("express");
-        (server.Prefix, server.Value) = ("shop:", isEncrypted ? server.Value with { Text = "encrypted"u8.ToArray() } : server.Value);
+        (server.Prefix, server.Value) = (
+            "shop:",
+            isEncrypted ? server.Value with { Text = "encrypted"u8.ToArray() } : server.Value
+        );
         await RequestAsync(server, "login", "page");
         Assert.Equal(basis, _watch.Read().SessionKeys.SingleOrDefault()?.Basis);
 

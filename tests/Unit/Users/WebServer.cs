@@ -76,7 +76,14 @@ internal sealed partial class WebServer(Recording framework, SimulatedStorage st
                     break;
                 case "SET" or "SETEX" or "HMSET":
                     // A time in the value changes its size a little.
-                    storage.Set(client, key, ttlSeconds, size: command.Bytes + random.Next(3), hasLogin: command.HasLogin, value: Value);
+                    storage.Set(
+                        client,
+                        key,
+                        ttlSeconds,
+                        size: command.Bytes + random.Next(3),
+                        hasLogin: command.HasLogin,
+                        value: Value
+                    );
                     break;
                 case "EXPIRE" or "PEXPIREAT":
                     storage.Set(client, key, ttlSeconds, KeyWrite.Renew);

@@ -22,7 +22,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private bool LeavesTombstones => Array.Exists(Guards, static guard => guard.Leaves is not null);
 
-    private bool SavesSession => Array.Exists(Guards, IsOfSessionSave);
+    private bool SavesSession { get; } = Array.Exists(plan.Guards, IsOfSessionSave);
 
     protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
     {
@@ -104,13 +104,14 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private Change[] ListChanges(List<Change>? records)
     {
-        var checksEnded = SavesSession;
-        var changes = BuildChanges(spare: receipts.Length + own.Length + (records?.Count ?? 0) + (checksEnded ? 1 : 0) + Guards.Length);
+        var changes = BuildChanges(
+            spare: receipts.Length + own.Length + (records?.Count ?? 0) + (SavesSession ? 1 : 0) + Guards.Length
+        );
         var rest = changes.AsSpan(Flushed.Length + Slots.Length);
         receipts.CopyTo(rest);
         own.CopyTo(rest[receipts.Length..]);
         records?.CopyTo(rest[(receipts.Length + own.Length)..]);
-        if (checksEnded)
+        if (SavesSession)
         {
             changes[^(Guards.Length + 1)] = Ended.ToCheck();
         }

@@ -51,7 +51,13 @@ internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes,
             ? this
             : this with
             {
-                Final = new(passed with { ReusedAtMs = Arrival.EarliestMs }, Math.Max(Read?.Basis.EndsAtMs ?? 0, list?.EndsAtMs ?? 0)),
+                Final = new(
+                    passed with
+                    {
+                        ReusedAtMs = Arrival.EarliestMs,
+                    },
+                    Math.Max(Read?.Basis.EndsAtMs ?? 0, list?.EndsAtMs ?? 0)
+                ),
             };
 
     /// <summary>The change of the tombstone's entry. Its condition fails if another logout has come in between.</summary>

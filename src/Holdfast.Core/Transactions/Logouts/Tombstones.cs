@@ -14,6 +14,9 @@ internal sealed class Tombstones
     /// <summary>Each save needs one, so those of the usual databases are built once.</summary>
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
 
+    [ThreadStatic]
+    private static IncrementalHash? s_sha256;
+
     private readonly IEntryStore _store;
     private readonly Roster _roster;
     private readonly TombstoneBudget _budget;
@@ -86,7 +89,7 @@ internal sealed class Tombstones
     public bool AreAtomic => Final.AreAtomic;
 
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
-    public static SessionKey FinalKeyOf(in SessionKey key) => RecordFamilies.FinalTombstone.KeyOf(HashOf(key));
+    public static SessionKey FinalKeyOf(in SessionKey key) => HashedKeyOf(RecordFamilies.FinalTombstone, key);
 
     public static Change FinalPutOf(SessionKey key, Tombstone tombstone, long expiresAtMs) =>
         new(ChangeKind.Put, key) { Value = tombstone.Encode(), EndsAtMs = expiresAtMs };
@@ -105,7 +108,11 @@ internal sealed class Tombstones
 
     /// <summary>Kask's table stores keys as text, so it gets a hash. The other stores hash every key themselves.</summary>
     public SessionKey KeyOf(in SessionKey key) =>
-        RecordFamilies.Tombstone.KeyOf(_store.Traits.StoresKeysAsText ? HashOf(key) : key.Utf8.Span).WithRequestOf(key);
+        (
+            _store.Traits.StoresKeysAsText
+                ? HashedKeyOf(RecordFamilies.Tombstone, key)
+                : RecordFamilies.Tombstone.KeyOf(key.Utf8.Span)
+        ).WithRequestOf(key);
 
     /// <summary>Returns null if the logout of this session cannot be final.</summary>
     public FinalLogout? PlanLogout(in SessionKey key, in RecognizedSession session)
@@ -176,12 +183,15 @@ internal sealed class Tombstones
     private static SessionKey BuildKeyOfFlush(int database) =>
         RecordFamilies.Tombstone.KeyOf([0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
-    private static byte[] HashOf(in SessionKey key)
+    /// <summary>Each save of a session needs one, and a new context for each hash would cost more than the hash.</summary>
+    private static SessionKey HashedKeyOf(RecordFamily family, in SessionKey key)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData([.. "holdfast-logout\0"u8, .. key.Utf8.Span], digest);
-        var hex = new byte[2 * digest.Length];
+        var sha256 = s_sha256 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        sha256.AppendData([.. "holdfast-logout\0"u8, .. key.Utf8.Span]);
+        sha256.GetHashAndReset(digest);
+        Span<byte> hex = stackalloc byte[2 * SHA256.HashSizeInBytes];
         Convert.TryToHexStringLower(digest, hex, out _);
-        return hex;
+        return family.KeyOf(hex);
     }
 }

@@ -8,7 +8,10 @@ namespace Holdfast.Tests.Frameworks;
 internal static class SampleValues
 {
     private static readonly Dictionary<string, ValueView> s_values = new(
-        Sample.All.Where(one => one is { Framework: not null, Encoded: not "" }).DistinctBy(one => one.Framework).Select(one => KeyValuePair.Create(one.Framework!, one.View))
+        Sample
+            .All.Where(one => one is { Framework: not null, Encoded: not "" })
+            .DistinctBy(one => one.Framework)
+            .Select(one => KeyValuePair.Create(one.Framework!, one.View))
     )
     {
         ["aspnetcore"] = Hash("absexp", "-1", "sldexp", "12000000000", "data", "\u0002\0\0\0" + new string('i', 16)),
@@ -18,5 +21,7 @@ internal static class SampleValues
     public static ValueView Of(string framework) => s_values[framework];
 
     private static ValueView Hash(params string[] items) =>
-        ValueView.Of(HashValue.Of([.. items.Select(item => new ReadOnlyMemory<byte>(Encoding.ASCII.GetBytes(item)))], IMemoryMeter.None));
+        ValueView.Of(
+            HashValue.Of([.. items.Select(item => new ReadOnlyMemory<byte>(Encoding.ASCII.GetBytes(item)))], IMemoryMeter.None)
+        );
 }

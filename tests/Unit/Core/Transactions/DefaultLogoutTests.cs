@@ -279,7 +279,8 @@ public sealed class DefaultLogoutTests : IDisposable
         Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    private static async Task<bool> ExistsAsync(RedisSocket client, string key) => await client.AskAsync("EXISTS", key) == ":1\r\n";
+    private static async Task<bool> ExistsAsync(RedisSocket client, string key) =>
+        await client.AskAsync("EXISTS", key) == ":1\r\n";
 
     private static async Task<bool> SavesAsync(EmbeddedServer server, string key, string value)
     {

@@ -55,9 +55,7 @@ public sealed class AttributeQueryTests
                 }
 
                 answers.Add(Judge(sample, value));
-                answers.Add(
-                    new AttributeQuery("user", "17").Judge(UnknownFramework.Format.Read(value), UnknownFramework.Format)
-                );
+                answers.Add(new AttributeQuery("user", "17").Judge(UnknownFramework.Format.Read(value), UnknownFramework.Format));
             }
         }
 
