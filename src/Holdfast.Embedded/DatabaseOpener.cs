@@ -25,15 +25,12 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     /// <summary>No tombstone that the store had at its start expires later. Null if that is unknown, as after a crash.</summary>
     public long? TombstoneEndMs { get; private set; }
 
-    /// <summary>Whether this process has created the store.</summary>
-    public bool IsNewStore { get; private set; }
-
     private bool HasOwnLog => !FormatFile.HasJournal(folder.Format.Current);
 
     public RocksDatabase Create()
     {
         Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
-        (TombstoneEndMs, IsNewStore) = (0, true);
+        TombstoneEndMs = 0;
         return Prepare(
             RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true, bound: folder.Bound),
             database =>

@@ -87,7 +87,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _batch = new(_current, recent, cache, renewals, ids, folder.Format)
         {
             LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
-            FinalTombstones = new(folder.Opener.IsNewStore),
+            FinalTombstones = new(listing),
         };
         _commitThread = new CommitThread(
             folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)

@@ -1,35 +1,39 @@
 using System.Collections;
+using Holdfast.Embedded.RocksDb;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>
-/// A Bloom filter of the final tombstones that this process has written. Each save of a session checks for one, and this saves that read of
-/// the database. Only the commit thread uses this class.
+/// Bloom filters of the final tombstones in the store. Each save of a session checks for one, and this saves that read of the database.
+/// Only the commit thread uses this class.
 /// </summary>
-/// <remarks>The stored keys are hashes, so the tombstones of an earlier process cannot be found. The filter waits until they have expired.</remarks>
-/// <param name="isNewStore">True if no earlier process has written to the store.</param>
-internal sealed class FinalTombstoneFilter(bool isNewStore)
+/// <remarks>
+/// The tombstones of an earlier process are known only by their stored keys, which cost a hash for each check. So they have a filter of their
+/// own, which is asked only until they have expired.
+/// </remarks>
+internal sealed class FinalTombstoneFilter(KeyListing listing)
 {
-    /// <summary>With a million tombstones, one check in 25 reads the database in vain.</summary>
-    private const int Bits = 1 << 23;
+    /// <summary>A store with more records than this is not searched, because a stop would have to wait for the search.</summary>
+    private const int MostRecordsSearched = 2_000_000;
 
-    private long? _completeFromMs = isNewStore ? 0 : null;
+    /// <summary>Begins at the first check. Its result is null if the search has failed.</summary>
+    private Task<Filter?>? _earlier;
+    private long _earlierEndMs;
 
     /// <summary>New tombstones go here. A filter cannot forget one key, so the two take turns.</summary>
-    private Part? _current;
-    private Part? _previous;
+    private Filter? _current;
+    private Filter? _previous;
 
     /// <summary>Whether the change checks for a final tombstone that is known not to exist.</summary>
-    public bool Satisfies(in Change change, long nowMs)
-    {
-        _completeFromMs ??= nowMs + Tombstone.LongestFinalMs;
-        return change is { Kind: ChangeKind.Check, Condition: Condition.Absent }
-            && nowMs >= _completeFromMs
-            && RecordFamilies.FinalTombstone.Contains(change.Key)
-            && _current?.MayHave(change.Key) is not true
-            && _previous?.MayHave(change.Key) is not true;
-    }
+    public bool Satisfies(in Change change, long nowMs) =>
+        change is { Kind: ChangeKind.Check, Condition: Condition.Absent }
+        && RecordFamilies.FinalTombstone.Contains(change.Key)
+        && change.Key.GetHashCode() is var hash
+        && _current?.MayHave(hash) is not true
+        && _previous?.MayHave(hash) is not true
+        && !MayBeOfEarlierProcess(change.Key, nowMs);
 
     /// <summary>Call this for each put.</summary>
     public void Add(in Change put, long nowMs)
@@ -41,28 +45,67 @@ internal sealed class FinalTombstoneFilter(bool isNewStore)
                 (_previous, _current) = (_current, new());
             }
 
-            _current.Add(put.Key, put.EndsAtMs == 0 ? long.MaxValue : put.EndsAtMs);
+            _current.Add(put.Key.GetHashCode(), put.EndsAtMs == 0 ? long.MaxValue : put.EndsAtMs);
         }
     }
 
-    private sealed class Part
+    private static int HashOfStored(ReadOnlySpan<byte> storedKey) => BitConverter.ToInt32(storedKey[^sizeof(int)..]);
+
+    private bool MayBeOfEarlierProcess(in SessionKey key, long nowMs)
     {
+        if (_earlier is null)
+        {
+            (_earlierEndMs, _earlier) = (nowMs + Tombstone.LongestFinalMs, Task.Run(() => Search(nowMs)));
+        }
+
+        return nowMs <= _earlierEndMs
+            && (
+                _earlier is not { IsCompletedSuccessfully: true, Result: { } found }
+                || (
+                    nowMs <= found.LastEndMs
+                    && found.MayHave(HashOfStored(new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]).Stored))
+                )
+            );
+    }
+
+    /// <summary>A stored key does not show its family. So this takes each record that is as small as a final tombstone, and expires as soon.</summary>
+    private Filter? Search(long nowMs)
+    {
+        var (found, records) = (new Filter(), 0);
+        var result = listing.Read(snapshot => snapshot.Walk(new KeyRange(Database: null), fromPosition: 0, Visit));
+        return result.Status == StoreStatus.Ok && records <= MostRecordsSearched ? found : null;
+
+        bool Visit(ReadOnlySpan<byte> storedKey, ReadOnlySpan<byte> entry)
+        {
+            var endsAtMs = EntryKey.HeaderOf(entry).ExpiresAtMs;
+            if (
+                EntrySeal.ValueLength(entry) <= Tombstone.MostFinalBytes
+                && endsAtMs > nowMs
+                && endsAtMs <= nowMs + (2 * Tombstone.LongestFinalMs)
+            )
+            {
+                found.Add(HashOfStored(storedKey), endsAtMs);
+            }
+
+            return ++records <= MostRecordsSearched;
+        }
+    }
+
+    private sealed class Filter
+    {
+        /// <summary>With a million tombstones, one check in 25 reads the database in vain.</summary>
+        private const int Bits = 1 << 23;
+
         private readonly BitArray _bits = new(Bits);
 
         public long LastEndMs { get; private set; }
 
-        public bool MayHave(in SessionKey key) => PlacesOf(key) is var (first, second) && _bits[first] && _bits[second];
+        public bool MayHave(int hash) => _bits[hash & (Bits - 1)] && _bits[HashCode.Combine(hash) & (Bits - 1)];
 
-        public void Add(in SessionKey key, long endsAtMs)
+        public void Add(int hash, long endsAtMs)
         {
-            var (first, second) = PlacesOf(key);
-            (_bits[first], _bits[second], LastEndMs) = (true, true, Math.Max(LastEndMs, endsAtMs));
-        }
-
-        private static (int First, int Second) PlacesOf(in SessionKey key)
-        {
-            var hash = key.GetHashCode();
-            return (hash & (Bits - 1), HashCode.Combine(hash) & (Bits - 1));
+            _bits[hash & (Bits - 1)] = _bits[HashCode.Combine(hash) & (Bits - 1)] = true;
+            LastEndMs = Math.Max(LastEndMs, endsAtMs);
         }
     }
 }

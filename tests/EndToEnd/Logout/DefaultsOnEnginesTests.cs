@@ -9,20 +9,35 @@ public sealed class DefaultsOnEnginesTests(SharedPostgres postgres) : IClassFixt
 {
     private const string Key = "shop:k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa";
     private const string NewKey = "shop:Zq3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hG";
+    private const string LoggedOutKey = "shop:Lq3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hG";
     private const string Session = """{"cookie":{"originalMaxAge":null}}""";
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_flush_is_refused_and_the_end_of_all_sessions_is_final_through_kills(bool isPostgres)
+    public async Task Logouts_and_the_end_of_all_sessions_are_final_and_a_flush_is_refused_through_kills(bool isPostgres)
     {
         using TemporaryFolder folder = new();
         var url = isPostgres ? (await postgres.NewSchemaAsync()).Url : null;
 
-        await RunAndKillAsync(async (_, client) => await client.AskAsync("SET", Key, Session, "EX", "600"));
+        await RunAndKillAsync(
+            async (_, client) =>
+            {
+                await client.AskAsync("SET", Key, Session, "EX", "600");
+                await client.AskAsync("SET", LoggedOutKey, Session);
+                await client.AskAsync("DEL", LoggedOutKey);
+            }
+        );
         await RunAndKillAsync(
             async (holdfast, client) =>
             {
+                // The embedded store searches for the tombstones of the earlier process meanwhile.
+                for (var save = 0; save < 100; save++)
+                {
+                    await client.AskAsync("SET", LoggedOutKey, Session);
+                }
+
+                Assert.Equal(":0\r\n", await client.AskAsync("EXISTS", LoggedOutKey));
                 Assert.StartsWith(
                     "-NOPERM database 0 has live sessions",
                     await client.AskAsync("FLUSHDB"),
