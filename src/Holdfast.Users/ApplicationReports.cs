@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Holdfast.Frameworks;
-using Holdfast.Observing;
 using Holdfast.Peers;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
@@ -89,7 +88,7 @@ internal sealed class ApplicationReports(bool areLogoutsFinal, Roster roster)
     private (bool IsFinal, string Sentence) JudgeLogouts(KeyKind kind, bool lacksDelete) =>
         (kind.Protection, kind.Framework) switch
         {
-            var (_, framework) when framework == FrameworkTable.Package => (true, "Logouts are final."),
+            var (_, framework) when framework == FrameworkVariants.Package => (true, "Logouts are final."),
             _ when !areLogoutsFinal => (false, "Logouts are not final, because sessions.final_logout is 0s."),
             (Protection.None, null) => (false, "Logouts are final only if sessions.final_logout_prefixes has these keys."),
             (Protection.None, { AllowsFinalLogouts: false } framework) => (
@@ -110,8 +109,11 @@ internal sealed class ApplicationReports(bool areLogoutsFinal, Roster roster)
                     + $"Let it delete the session with {framework.DeletedBy}."
             ),
             (_, { AllowsFinalLogouts: true, NeedsForFinalLogouts: { } need }) => (true, $"Logouts are final only {need}."),
-            (Protection.TombstoneForSlowPages, _) => (true, "Logouts are final against pages that take a second or more."),
-            _ => (true, "Logouts are final."),
+            (Protection.TombstoneForSlowPages, _) => (
+                true,
+                "Logouts that delete the session are final against pages that take a second or more."
+            ),
+            _ => (true, "Logouts that delete the session are final."),
         };
 
     /// <summary>Returns null if too many applications are known.</summary>

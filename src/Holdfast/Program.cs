@@ -13,7 +13,7 @@ if (args is ["serve", ..] || fileOfKask is not null)
 
 Terminal terminal = new();
 var parsed = fileOfKask is null
-    ? CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args))
+    ? CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args), new() { ResponseFileTokenReplacer = null }) // a cookie can begin with @
     : KaskCommandLine.Parse(terminal, fileOfKask);
 if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name is (WhyCommand.Name or EndCommand.Name) and var name)
 {

@@ -41,7 +41,6 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
             {{(dialect == Dialect.Redis ? $"redis.listen_port: {redisPort}" : "")}}
             admin: {listen_address: 127.0.0.1, listen_port: {{ServerProcess.FreePort()}}}
             {{storage}}
-            {{(build.IsRelease || dialect != Dialect.Redis ? "" : "sessions.frameworks: [spring]")}}
             {{moreSettings}}
             shutdown: {drain: 0s}
             """

@@ -16,6 +16,14 @@ internal sealed partial record CookieForm(string Description, Func<string, strin
     public static CookieForm Signed { get; } =
         new("the id, with or without a signature", value => IdIn(SignedId(), value) ?? Plain.ReadId(value));
 
+    /// <summary>From version 11.1.6 on, Fastify encodes a JSON list that begins with the id.</summary>
+    public static CookieForm OfFastify { get; } =
+        new("the id, signed and in newer versions encoded", value =>
+            value.Split('.') is ["@fastify/session:v1", var list, ..]
+                ? Decode(list).Split('"').ElementAtOrDefault(1)
+                : Signed.ReadId(value)
+        );
+
     public static CookieForm Hashed { get; } =
         new("an id, whose SHA-256 is in the key", value =>
             Plain.ReadId(value) is { } id ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id))) : null

@@ -12,7 +12,6 @@ internal static class FrameworkTable
     private static readonly IdForm s_idOfPython = new(Base64Url, 43);
     private static readonly IdForm s_smallLetters = new(Digits + Small, 32);
     private static readonly IdForm s_idOfPhp = new(Digits + Small + Capitals + ",-", 22, 256);
-    private static readonly IdForm s_sha256 = new(Hex, 64);
 
     private static readonly IdAttribute[] s_loginsOfDevise =
     [
@@ -30,7 +29,7 @@ internal static class FrameworkTable
             Marks = ValueMarks.Fastify,
             MarksEverySession = true,
             CookieName = "sessionId",
-            Cookie = CookieForm.Signed,
+            Cookie = CookieForm.OfFastify,
             DeletedBy = "session.destroy()",
             Reuse = IdReuse.Never,
             Renewal = Renewal.Save,
@@ -85,7 +84,6 @@ internal static class FrameworkTable
         {
             Keys = [Exactly("koa:sess:")],
             Id = s_idOfNode,
-            UnmistakableId = s_idOfNode,
             Marks = ValueMarks.Koa,
             MarksEverySession = true,
             CookieName = "koa.sess",
@@ -174,8 +172,8 @@ internal static class FrameworkTable
         new("rails", "Rails")
         {
             Keys = [AfterName("", "_session_id:2::")],
-            Id = s_sha256,
-            UnmistakableId = s_sha256,
+            Id = Sha256,
+            UnmistakableId = Sha256,
             AfterOwnPrefix = ":_session_id:2::",
             OtherPrefixes = ["_session_id:"],
             CookieName = "_session_id",
@@ -212,7 +210,6 @@ internal static class FrameworkTable
         {
             Keys = [Exactly("sf_s")],
             Id = s_idOfPhp,
-            UnmistakableId = s_idOfPhp,
             Marks = ValueMarks.Symfony,
             CookieName = "PHPSESSID",
             Cookie = CookieForm.Plain,
@@ -288,9 +285,9 @@ internal static class FrameworkTable
         },
         new("rack", "Rack")
         {
-            Keys = [AfterName("", "2::"), Exactly("rack:session:2::")],
-            Id = s_sha256,
-            UnmistakableId = s_sha256,
+            Keys = [Exactly("2::"), Exactly("rack:session:2::")],
+            Id = Sha256,
+            UnmistakableId = Sha256,
             Marks = ValueMarks.Rack,
             AfterOwnPrefix = ":2::",
             CookieName = "rack.session",
@@ -347,39 +344,7 @@ internal static class FrameworkTable
     /// <summary>Those that an operator can name.</summary>
     public static IReadOnlyList<Framework> All => s_rows;
 
-    /// <summary>Before version 0.7, Flask-Session wrote pickles, and saved the next session under the id of the ended one.</summary>
-    public static Framework OldFlask { get; } =
-        new("flask", "Flask-Session before 0.7")
-        {
-            Keys = [Exactly("session:")],
-            Id = s_idOfPython,
-            Marks = ValueMarks.FlaskWithPickle,
-            CookieName = "session",
-            Cookie = CookieForm.Signed,
-            DeletedBy = "session.clear()",
-            Reuse = IdReuse.Always,
-            NeedsForFinalLogouts = "from Flask-Session 0.7 on, which draws a new id after a logout",
-            Renewal = Renewal.Save,
-            Format = new(Serializer.Pickle) { Logins = [new("_user_id")] },
-        };
-
-    /// <summary>The package keeps all logins of a user in one hash, and its own scripts make a logout final.</summary>
-    public static Framework Package { get; } =
-        new("aspnetcore", "Holdfast.AspNetCore")
-        {
-            Keys = [Exactly(LoginKeys.Prefix)],
-            Id = new(Hex, 40),
-            UnmistakableId = new(Hex, 40),
-            Shape = ValueShape.Hash,
-            CookieName = ".AspNetCore.Cookies",
-            Cookie = CookieForm.Plain,
-            DeletedBy = "SignOutAsync()",
-            Reuse = IdReuse.Always,
-            Renewal = Renewal.None,
-            MayDropCookie = true,
-            Format = new(),
-        };
-
     /// <summary>All that the <see cref="SessionRecognizer"/> can tell without a name.</summary>
-    public static IReadOnlyList<Framework> Recognized { get; } = [.. s_rows, OldFlask, Package];
+    public static IReadOnlyList<Framework> Recognized =>
+        field ??= [FrameworkVariants.SymfonyOnPhp, .. s_rows, FrameworkVariants.OldFlask, FrameworkVariants.Package];
 }

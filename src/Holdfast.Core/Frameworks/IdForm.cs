@@ -21,6 +21,8 @@ internal sealed class IdForm(string alphabet, int minLength, int maxLength)
 
     public static IdForm Guid { get; } = new(Hex + "-", 36) { Test = static id => System.Guid.TryParse(id, out _) };
 
+    public static IdForm Sha256 { get; } = new(Hex, 64);
+
     public static IdForm Base32 { get; } = new(Capitals + "234567", 52);
 
     /// <summary>Its login limiter has the same prefix before a SHA-1, which has no capitals.</summary>

@@ -7,6 +7,15 @@ namespace Holdfast.Frameworks;
 /// <param name="Value">Valid for as long as the value that was judged.</param>
 internal readonly record struct RecognizedSession(Framework Framework, bool IsCertain, ValueView Value)
 {
+    private static readonly IdAttribute[] s_usualLogins =
+    [
+        new("user", "id", "name", "email"),
+        new("userId"),
+        new("user_id"),
+        new("uid"),
+        new("username"),
+    ];
+
     /// <summary>Whether its key fits <c>sessions.frameworks</c> or <c>sessions.final_logout_prefixes</c>.</summary>
     public bool IsNamed { get; init; }
 
@@ -20,11 +29,20 @@ internal readonly record struct RecognizedSession(Framework Framework, bool IsCe
 
     /// <summary>Returns null for a guest, for a value that cannot be read, and if the framework leaves the user's place to the application.</summary>
     /// <remarks>This reads the whole value, which takes much longer than to recognize it.</remarks>
-    public string? ReadUser()
+    public string? ReadUser() => FindId(Framework.Format.Logins);
+
+    /// <summary>Also looks where applications usually keep the user. That is only likely, so no write is dropped for it.</summary>
+    public bool SeemsToHaveUser() => FindId([.. Framework.Format.Logins, .. s_usualLogins]) is not null;
+
+    private string? FindId(IdAttribute[] logins)
     {
         var format = Framework.Format;
-        return format.Logins is []
+        return logins is []
             ? null
-            : LoginAttributes.FindUser(Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text), format);
+            : LoginAttributes.FindUser(
+                Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text),
+                format.Sections,
+                logins
+            );
     }
 }

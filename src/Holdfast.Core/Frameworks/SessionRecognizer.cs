@@ -54,7 +54,7 @@ internal sealed class SessionRecognizer(
             ? new(framework ?? UnknownFramework.Row, IsCertain: certain is not null, value)
             {
                 IsNamed = isListed || ofName is not null,
-                IsListed = isListed && framework != FrameworkTable.Package,
+                IsListed = isListed && framework != FrameworkVariants.Package,
             }
             : null;
     }
@@ -75,7 +75,8 @@ internal sealed class SessionRecognizer(
             }
         }
 
-        return byKey;
+        // A site in PHP can choose another framework's prefix, and would lose the next login under that framework's rule.
+        return byKey is { Reuse: IdReuse.Never } && ValueMarks.MayBeOfPhp(value) ? null : byKey;
     }
 
     private Framework? FindByKey(ReadOnlySpan<byte> name, ValueShape shape)

@@ -19,6 +19,8 @@ internal static class ValueMarks
 
     private static readonly SearchValues<byte> s_endOfPhpName = SearchValues.Create("|\"{\n"u8);
 
+    private static readonly SearchValues<byte> s_ofHashes = SearchValues.Create("0123456789abcdef-"u8);
+
     private static readonly byte[] s_creationTime = [.. "creationTime"u8];
     private static readonly byte[] s_lastAccessedTime = [.. "lastAccessedTime"u8];
     private static readonly byte[] s_maxInactiveInterval = [.. "maxInactiveInterval"u8];
@@ -57,18 +59,21 @@ internal static class ValueMarks
     public static bool Fastify(ReadOnlySpan<byte> name, in ValueView value) =>
         value.Contains("\"cookie\":{\"expires\":"u8) && Express(name, value);
 
-    /// <summary>Flask-Session writes <c>_permanent</c> unless a setting turns that off, and Flask-Login writes <c>_fresh</c>.</summary>
+    /// <summary>Flask-Session writes <c>_permanent</c> unless a setting turns that off. Its ids are no hexadecimal hashes, as a cache's are.</summary>
     public static bool Flask(ReadOnlySpan<byte> name, in ValueView value) =>
-        value.Bytes switch
+        value.Bytes is [(byte)'{' or (> 0x80 and <= 0x8F) or 0xDE, ..]
+        && KeyNames.IdOf(name).ContainsAnyExcept(s_ofHashes)
+        && value.Bytes switch
         {
-            [(byte)'{', ..] => JsonMembers.Has(value.Bytes, "_permanent"u8) || JsonMembers.Has(value.Bytes, "_fresh"u8),
-            [> 0x80 and <= 0x8F, 0xAA, .. var rest] when rest.StartsWith("_permanent"u8) => true,
-            [(> 0x80 and <= 0x8F) or 0xDE, ..] => HasMemberOfFlask(Serializer.MessagePack, value),
-            _ => false,
+            [(byte)'{', ..] => HasJsonOfFlask(value),
+            [_, 0xAA, .. var rest] when rest.StartsWith("_permanent"u8) => true,
+            _ => HasMemberOfFlask(Serializer.MessagePack, value),
         };
 
-    public static bool FlaskWithPickle(ReadOnlySpan<byte> name, in ValueView value) =>
-        value.Bytes is [PickleStart, ..] && HasMemberOfFlask(Serializer.Pickle, value);
+    public static bool OldFlask(ReadOnlySpan<byte> name, in ValueView value) =>
+        value.Bytes is [PickleStart, ..]
+            ? HasMemberOfFlask(Serializer.Pickle, value)
+            : IdForm.Guid.Ends(name) && HasJsonOfFlask(value);
 
     /// <summary>Its id has exactly 16 hexadecimal digits. Other programs store the same kind of map under longer ids.</summary>
     public static bool Gitea(ReadOnlySpan<byte> name, in ValueView value) =>
@@ -110,11 +115,19 @@ internal static class ValueMarks
 
     public static bool Php(ReadOnlySpan<byte> name, in ValueView value) => IsPhpSession(value.Bytes);
 
-    /// <summary>Rails's CSRF token, for a version of Rack whose keys have the plain id.</summary>
+    /// <summary>PHP's other serializers leave no marks: a session is then empty, a serialized array, or has the header of igbinary.</summary>
+    public static bool MayBeOfPhp(in ValueView value) => value.Bytes is [] or [(byte)'a', (byte)':', ..] or [0, 0, 0, 2, ..];
+
+    /// <summary>A hash under <c>2::</c> and the SHA-256 of the id. An older Rack has the plain id, and only Rails's CSRF token tells.</summary>
+    /// <remarks>Spring's cache puts <c>::</c> after a name such as <c>oauth2</c>, and can store JSON. So JSON counts only after a colon.</remarks>
     public static bool Rack(ReadOnlySpan<byte> name, in ValueView value) =>
-        value.Bytes is [4, 8, (byte)'{', ..]
-        && value.Contains("_csrf_token"u8)
-        && HasMember(Serializer.Marshal, value, "_csrf_token");
+        value.Bytes switch
+        {
+            [4, 8, ..] => IsHashedAfter(name, "2::"u8)
+                || (value.Contains("_csrf_token"u8) && HasMember(Serializer.Marshal, value, "_csrf_token")),
+            [(byte)'{', ..] => IsHashedAfter(name, ":2::"u8),
+            _ => false,
+        };
 
     /// <summary>The definition of a struct with the fields <c>Deadline</c> and <c>Values</c>, with which the stream begins.</summary>
     public static bool Scs(ReadOnlySpan<byte> name, in ValueView value) =>
@@ -135,11 +148,20 @@ internal static class ValueMarks
     private static bool EndsWithToken(ReadOnlySpan<byte> name, ReadOnlySpan<byte> token) =>
         token.Length >= KeyNames.MinIdBytes && name.EndsWith(token);
 
+    private static bool IsHashedAfter(ReadOnlySpan<byte> name, ReadOnlySpan<byte> end) =>
+        IdForm.Sha256.Ends(name) && name[..^IdForm.Sha256.MinLength].EndsWith(end);
+
     private static bool HasMember(Serializer serializer, in ValueView value, string member) =>
         serializer.TryRead(value.Text)?.MemberOrNull(member) is not null;
 
+    /// <summary>Flask-Login writes <c>_fresh</c> beside the user.</summary>
+    private static bool HasJsonOfFlask(in ValueView value) =>
+        JsonMembers.Has(value.Bytes, "_permanent"u8)
+        || (JsonMembers.Has(value.Bytes, "_fresh"u8) && value.Contains("\"_user_id\""u8));
+
+    /// <inheritdoc cref="HasJsonOfFlask"/>
     private static bool HasMemberOfFlask(Serializer serializer, in ValueView value) =>
-        (value.Contains("_permanent"u8) || value.Contains("_fresh"u8))
+        (value.Contains("_permanent"u8) || (value.Contains("_fresh"u8) && value.Contains("_user_id"u8)))
         && serializer.TryRead(value.Text) is { } session
         && (session.MemberOrNull("_permanent") ?? session.MemberOrNull("_fresh")) is not null;
 

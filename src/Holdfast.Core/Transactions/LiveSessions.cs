@@ -6,7 +6,8 @@ namespace Holdfast.Transactions;
 /// <summary>Finds out whether a database has a live session, so that a client's flush can be refused.</summary>
 /// <remarks>
 /// Only its key opens a stored value. So the embedded store and PostgreSQL note in each entry whether it is a session, and a walk over the
-/// entries finds that note. Cassandra and the old store of a move have no such note, but their keys and values can be read.
+/// entries finds that note. Cassandra, the old store of a move and the entries of version 0.7 have no such note. Where their keys
+/// can be listed, their values are read instead.
 /// </remarks>
 internal static class LiveSessions
 {
@@ -46,7 +47,7 @@ internal static class LiveSessions
                 return true;
             }
 
-            foreach (var (key, _) in page.Hashes is null ? page.Keys : [])
+            foreach (var (key, _) in page.Keys)
             {
                 if (
                     transaction.Service.Recognizer.MayBeSession(key)
@@ -58,7 +59,7 @@ internal static class LiveSessions
                 }
             }
 
-            cursor = valuesLeft > 0 ? page.Cursor : 0;
+            cursor = valuesLeft > 0 || page.Hashes is not null ? page.Cursor : 0;
         } while (cursor != 0);
 
         return false;

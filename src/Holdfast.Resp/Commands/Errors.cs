@@ -27,8 +27,8 @@ internal static class Errors
 
     public static CommandException LoggedOut()
     {
-        const string Cause = "the new name of a key was deleted within sessions.final_logout";
-        const string Remedy = "Use another name, or remove its prefix from sessions.final_logout_prefixes.";
+        const string Cause = "the new name of a session is that of a session which has logged out";
+        const string Remedy = "Give the session a new id.";
         return new($"ERR {Cause}. {Remedy}", refusal: new(RefusalKind.Limit, Cause, Remedy));
     }
 

@@ -211,7 +211,7 @@ internal sealed class WatchedSession(SessionKey key, KeyKind kind, long firstUse
         )
         {
             var hadUser = _hasUser;
-            _hasUser = new RecognizedSession(framework, kind.IsCertain, use.Value).ReadUser() is not null;
+            _hasUser = new RecognizedSession(framework, kind.IsCertain, use.Value).SeemsToHaveUser();
             _lostUserAtMs = hadUser && !_hasUser && use.Write == KeyWrite.Save && use.Size < _size ? nowMs : _lostUserAtMs;
         }
     }

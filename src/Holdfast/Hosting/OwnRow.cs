@@ -18,13 +18,11 @@ internal static class OwnRow
     /// <summary>If instances disagree in one of these, it depends on the instance what happens to a session.</summary>
     private static readonly string[] s_mustAgree =
     [
-        "sessions.final_logout",
         "sessions.final_logout_prefixes",
         "sessions.frameworks",
         "sessions.history",
         "default_ttl",
         "redis.default_ttl",
-        "redis.allow_flush",
         InstanceRow.DatabasesSetting,
         InstanceRow.PagesSetting,
         "limits.max_key_bytes",
@@ -58,6 +56,10 @@ internal static class OwnRow
     private static Dictionary<string, string> DigestSettings(HoldfastOptions options)
     {
         var texts = s_mustAgree.ToDictionary(path => path, path => Settings.ByPath[path].Show(options) ?? "");
+
+        // Version 0.7 has other defaults for these two, and compares only the digests whose names it knows.
+        texts["the time in sessions.final_logout"] = $"{options.FinalLogout.Time}";
+        texts["the value of redis.allow_flush"] = $"{options.Redis.AllowsFlush}";
         texts["sessions.final_logout_prefixes"] = string.Join('\0', options.FinalLogout.Prefixes.Order(StringComparer.Ordinal));
         texts["sessions.frameworks"] = string.Join(
             '\0',

@@ -27,6 +27,7 @@ public sealed class CookiesTests
         null,
         "sess:k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa"
     )]
+    [InlineData("sessionId=@fastify/session:v1.WyJhYmNkIiwiZWYiXQ.sig", null, "sess:abcd")]
     [InlineData("sessionid=abcd", "shop:", "shop:1:django.contrib.sessions.cacheabcd")]
     [InlineData(
         "SESSION=MGI5YzZmMWUtNWEzZC00YzdiLTllMjEtN2Q0ZjhhNmIzYzEw",

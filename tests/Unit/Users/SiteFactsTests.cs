@@ -1,4 +1,3 @@
-using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Observing;
 using Holdfast.Sessions;

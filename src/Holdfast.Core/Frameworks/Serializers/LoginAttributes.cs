@@ -4,13 +4,13 @@ namespace Holdfast.Frameworks.Serializers;
 internal static class LoginAttributes
 {
     /// <summary>Returns null for a guest. The login of another guard or scope does not count.</summary>
-    public static string? FindUser(Item session, SessionFormat format)
+    public static string? FindUser(Item session, string[] sections, IdAttribute[] logins)
     {
-        ItemWalk walk = new(paths: format.Logins.Length * (format.Sections.Length + 1));
+        ItemWalk walk = new(paths: logins.Length * (sections.Length + 1));
         List<Item> found = [];
-        foreach (var login in format.Logins.Where(login => !login.IsOfOtherUsers))
+        foreach (var login in logins.Where(login => !login.IsOfOtherUsers))
         {
-            foreach (var path in format.Sections.Select(section => $"{section}.{login.Name}").Append(login.Name))
+            foreach (var path in sections.Select(section => $"{section}.{login.Name}").Append(login.Name))
             {
                 walk.Find(session, path, attribute => AddIds(attribute, login));
             }

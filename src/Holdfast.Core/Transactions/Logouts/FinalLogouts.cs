@@ -20,7 +20,7 @@ internal enum Protection : byte
 }
 
 /// <summary>A delete that ends a session, and how it is made to hold.</summary>
-/// <param name="HasUser">False for a guest's session, and if the user is unknown.</param>
+/// <param name="HasUser">False for a guest's session, and if no user can be found in it.</param>
 internal sealed record FinalLogout(Protection Protection, TimeSpan Ttl, bool HasUser, bool IsListed);
 
 /// <summary>Decides which logouts are final, and which saves they drop. This class does no I/O.</summary>

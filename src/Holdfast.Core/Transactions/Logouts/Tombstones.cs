@@ -124,7 +124,7 @@ internal sealed class Tombstones
         }
 
         var takesRoom = protection != Protection.LaterDelete;
-        var hasUser = takesRoom && session.ReadUser() is not null;
+        var hasUser = takesRoom && session.SeemsToHaveUser();
         return new(protection, takesRoom ? _budget.TtlFor(hasUser, _store.NowMs) : Final.Ttl, hasUser, session.IsListed);
     }
 

@@ -51,7 +51,7 @@ internal sealed class ShippedSite : IRackStore
 
         // The applications run outside of the web server's network namespace.
         await Rack.RunAsync(Rack.Web, "echo HOLDFAST__REDIS__LISTEN_ADDRESS=0.0.0.0 >>/etc/holdfast/proxy-environment");
-        await RunAsync(s_install[1].Replace(" --framework django", "", StringComparison.Ordinal));
+        await RunAsync(s_install[1]);
         await (Prepare?.Invoke(this) ?? Task.CompletedTask);
         await RunAsync($"{s_install[2]}\n{s_install[4]}");
         Redis = new($"redis://:{await RunAsync("cat holdfast-setup/secrets/redis-password")}@{Rack.WebAddress}:6379");

@@ -80,7 +80,7 @@ public sealed class FrameworkTableTests
 
     [Fact]
     public void A_framework_whose_logouts_cannot_always_be_final_says_what_they_need() =>
-        Assert.All(FrameworkTable.Recognized.Where(row => !row.AllowsFinalLogouts && row != FrameworkTable.Package), row =>
+        Assert.All(FrameworkTable.Recognized.Where(row => !row.AllowsFinalLogouts && row != FrameworkVariants.Package), row =>
             Assert.NotNull(row.NeedsForFinalLogouts)
         );
 }

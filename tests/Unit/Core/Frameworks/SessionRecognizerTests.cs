@@ -8,6 +8,7 @@ namespace Holdfast.Tests.Frameworks;
 public sealed class SessionRecognizerTests
 {
     private const string Id = "k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa";
+    private const string Md5 = "5c785c036466adea360111aa28563bfd";
     private const string Uuid = "0b9c6f1e-5a3d-4c7b-9e21-7d4f8a6b3c10";
     private const string OfExpress = """{"cookie":{"originalMaxAge":null,"path":"/"},"passport":{"user":17}}""";
 
@@ -41,8 +42,13 @@ public sealed class SessionRecognizerTests
     [InlineData("myapp:" + Id, "s:11:\"user|i:17;\";", null)]
     [InlineData("myapp:" + Id, "red|green;", null)]
     [InlineData("index:" + Uuid, """{"sessionToken":"1b9c6f1e-5a3d-4c7b-9e21-7d4f8a6b3c11","userId":"1"}""", null)]
+    [InlineData("oauth2::" + Md5 + Md5, """{"token":"a"}""", null)]
+    [InlineData("sf_sync-" + Uuid, "cached", null)]
+    [InlineData("cache:" + Md5, """{"_permanent":true,"_fresh":true}""", null)]
+    [InlineData("sess:" + Id, "a:1:{s:4:\"user\";i:17;}", null)]
+    [InlineData("koa:sess:" + Id, """{"user":"ada"}""", null)]
     [InlineData("sess:" + Id, "17", null)]
-    [InlineData("sess:5c785c036466adea360111aa28563bfd", "cached", null)]
+    [InlineData("sess:" + Md5, "cached", null)]
     [InlineData("PHPREDIS_SESSION:" + Id + "_LOCK", "host|17", null)]
     public void Only_an_unmistakable_key_or_a_random_id_with_marks_is_certain(string key, string value, string? framework) =>
         Assert.Equal(framework, Recognize(key, Text(value))?.Framework.Name);
@@ -79,6 +85,18 @@ public sealed class SessionRecognizerTests
         SessionRecognizer recognizer = new(FrameworkTable.Recognized, named: [], [prefix]);
 
         Assert.Equal(isSession, recognizer.Recognize(KeyOf(key), Text(value)) is not null);
+    }
+
+    [Theory]
+    [InlineData("sf_s", true)]
+    [InlineData("PHPREDIS_SESSION:", false)]
+    [InlineData("shop:", false)]
+    public void Only_under_its_own_keys_is_Symfony_sure_to_draw_a_new_id(string prefix, bool drawsNewId)
+    {
+        var session = Recognize(prefix + Id, SampleValues.Of("symfony"))!.Value;
+
+        Assert.Equal(("symfony", drawsNewId), (session.Framework.Name, session.Reuse == IdReuse.Never));
+        Assert.True(session.AllowsFinalLogout);
     }
 
     [Theory]

@@ -242,18 +242,23 @@ public sealed class DefaultLogoutTests : IDisposable
         await AskAsync(server, "DEL", Key);
         await AskAsync(server, "SET", Key, User);
 
-        await ExpectInStatusAsync(server, "Logouts are final. Holdfast has stopped 1 late save. No TTL ends 1 session in use");
+        await ExpectInStatusAsync(
+            server,
+            "Logouts that delete the session are final. Holdfast has stopped 1 late save. No TTL ends 1 session in use"
+        );
         var status = await server.ReadStatusAsync();
         Assert.Matches("\"pattern\": ?\"shop:\\*\".*\"framework\": ?\"Express\"", status.ReplaceLineEndings(""));
         Assert.Matches("\"warnings\": ?\\[\\]", status);
         Assert.DoesNotContain("k3Jd", status, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_status_says_if_a_logout_only_removes_the_user()
+    [Theory]
+    [InlineData(User)]
+    [InlineData("""{"cookie":{"originalMaxAge":null},"user":"ada"}""")]
+    public async Task The_status_says_if_a_logout_only_removes_the_user(string user)
     {
         await using var server = await EmbeddedServer.StartAsync();
-        await AskAsync(server, "SET", Key, User, "EX", "600");
+        await AskAsync(server, "SET", Key, user, "EX", "600");
         await AskAsync(server, "GET", Key);
 
         await AskAsync(server, "SET", Key, Guest, "EX", "600");
