@@ -19,10 +19,6 @@ internal sealed class CommitBatch(
 {
     private const int LargeCollectionBytes = 16 * 1024;
 
-    // A page may need a lock or the counter of a rate limit. Such a key is small and short-lived, so a shortage of space spares it.
-    private const int PassingKeyBytes = 128;
-    private const long PassingKeyLifeMs = 10 * TimeSpan.MillisecondsPerMinute;
-
     /// <summary>Each key that this batch has read or changed.</summary>
     private readonly Dictionary<SessionKey, Known> _entries = [];
     private readonly List<SessionKey> _changed = [];
@@ -266,8 +262,7 @@ internal sealed class CommitBatch(
     {
         foreach (ref readonly Change change in request.Changes)
         {
-            bool isPassing = change.Value.Length <= PassingKeyBytes && change.EndsAtMs != 0 && change.EndsAtMs <= nowMs + PassingKeyLifeMs;
-            if (change.AddsData && !isPassing && !Find(change.Key, needsValue: false).State.IsLive(nowMs))
+            if (change.AddsData && !PassingKey.IsWrittenBy(change, nowMs) && !Find(change.Key, needsValue: false).State.IsLive(nowMs))
             {
                 return true;
             }
