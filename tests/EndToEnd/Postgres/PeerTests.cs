@@ -33,7 +33,7 @@ public sealed class PeerTests
         Assert.Matches($@"{usual.Root.Authority} +Serving +\d+\.\d+\.\d+ \(this one\)", status);
         Assert.Matches($@"{other.Root.Authority} +Unreachable +\d+\.\d+\.\d+", status);
         Assert.Contains("readiness.advertise_url", status);
-        Assert.Contains("warning: sessions.final_logout must be the same", status);
+        Assert.Contains("warning: the time in sessions.final_logout must be the same", status);
         Assert.Contains("warning: listing.key_file must be the same", status);
         Assert.Contains("warning: the use of redis.password or access.file must be the same", status);
         Assert.DoesNotContain("default_ttl", status);
