@@ -12,7 +12,7 @@ internal enum ValueShape : byte
     Text = 1,
     Hash = 2,
 
-    /// <summary>The value was not read, so only its key can tell what it is.</summary>
+    /// <summary>The caller has not read the value. The recognizer then judges by the key alone.</summary>
     Unknown = Text | Hash,
 }
 

@@ -235,7 +235,7 @@ internal sealed class KeySlot
     {
         if (!_isRecognized)
         {
-            // The view of a string costs nothing. For any other value, the key first says whether that is worth it.
+            // The view of a string costs nothing. The view of a hash does, so it is built only for a key that may be a session.
             var mayBeSession =
                 Change is ChangeKind.Put or ChangeKind.Renew && (Value is StringValue || recognizer.MayBeSession(Key));
             (Session, _isRecognized) = (mayBeSession ? recognizer.Recognize(Key, View) : null, true);

@@ -88,7 +88,7 @@ internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Str
         }
     }
 
-    /// <summary>Tells the instance what the client's page has read, unless it knows. This travels with the next command.</summary>
+    /// <summary>Sends the instance which session the client's page has read, if that is news to the instance. The message travels with the next command.</summary>
     /// <param name="report">The last one of the link's instance.</param>
     public void TellLoad(SessionLoad? load, InstanceReport? report)
     {

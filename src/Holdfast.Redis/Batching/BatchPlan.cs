@@ -19,8 +19,8 @@ internal enum BatchKind
 
 /// <summary>Decides which commands may share one transaction.</summary>
 /// <remarks>
-/// Several commands may name a possible session only if all of them edit it, or if the later ones only renew it. Otherwise DEL and
-/// then SET would become one write, and leave no tombstone.
+/// A DEL and a later SET of one session must not share a transaction: they would become one write, and leave no tombstone.
+/// So commands for a key that may be a session share one in only two cases: all are edits such as HSET, or the later ones are renewals.
 /// </remarks>
 internal sealed class BatchPlan(SessionService sessions)
 {

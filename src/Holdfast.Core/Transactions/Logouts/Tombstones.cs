@@ -71,7 +71,7 @@ internal sealed class Tombstones
 
     public FinalLogouts Final { get; }
 
-    /// <summary>Knows only the frameworks whose late saves are told by what their page has read.</summary>
+    /// <summary>Recognizes only frameworks such as PHP, where a save is late if its page read the session before the logout.</summary>
     public SessionRecognizer OfPages { get; }
 
     /// <summary>As this instance has last read them. Each commit that relies on them checks that they are still current.</summary>
