@@ -73,6 +73,16 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
         return null;
     }
 
+    /// <summary>Whether a key has the prefix, the id and the database of this item.</summary>
+    public bool Has(in SessionKey key)
+    {
+        var name = Databases.NameOf(key).Span;
+        var hasForm =
+            framework.HasKeyOf(_forms, name)
+            || (_start is not null && name.StartsWith(_start) && framework.HasKeyOf(_formsAfterPrefix, name[_start.Length..]));
+        return hasForm && IsIn(key);
+    }
+
     /// <summary>Whether a key is a session of this item, or could be one with an id that the application makes itself.</summary>
     public bool MayHave(SessionKey key) =>
         (Has(key) && prefix is not null)
@@ -93,15 +103,6 @@ internal sealed class NamedFramework(Framework framework, string? prefix = null,
 
     private static Framework? FindRow(string name) =>
         FrameworkTable.All.FirstOrDefault(row => row.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-
-    private bool Has(in SessionKey key)
-    {
-        var name = Databases.NameOf(key).Span;
-        var hasForm =
-            framework.HasKeyOf(_forms, name)
-            || (_start is not null && name.StartsWith(_start) && framework.HasKeyOf(_formsAfterPrefix, name[_start.Length..]));
-        return hasForm && IsIn(key);
-    }
 
     private bool IsIn(in SessionKey key) => database is null || database == Databases.DatabaseOf(key.Utf8.Span);
 }

@@ -22,6 +22,15 @@ internal sealed class AttributeSearch(SessionService service, AttributeQuery que
         .. FrameworkTable.All.OrderBy(row => row.UnmistakableId is null).Select(row => new NamedFramework(row)),
     ];
 
+    /// <summary>A site with the package Holdfast.AspNetCore names its framework, and rightly has none of its keys.</summary>
+    private readonly List<NamedFramework> _withoutKeys =
+    [
+        .. service.SessionKeys.Frameworks.Where(named => named.Framework.AllowsFinalLogouts),
+    ];
+
+    /// <summary>The items of <c>sessions.frameworks</c> that no key has fitted so far. Their prefix or database may be wrong.</summary>
+    public IReadOnlyList<string> FrameworksWithoutKeys => [.. _withoutKeys.Select(named => $"{named}")];
+
     /// <summary>The keys that it has taken for sessions so far.</summary>
     public long Examined { get; private set; }
 
@@ -45,6 +54,7 @@ internal sealed class AttributeSearch(SessionService service, AttributeQuery que
         }
 
         Examined++;
+        _withoutKeys.RemoveAll(named => named.Has(key) || named.MayHave(key));
         return !LoginKeys.IsIndex(key) ? SessionSearch.JudgeAsync(value, query, format)
             : logins!.Obstacle is not null ? new(Fit.Unknown)
             : new(logins.Logins.Any(login => login.Key.Equals(key)) ? Fit.Yes : Fit.No);

@@ -158,7 +158,12 @@ internal sealed partial class EndEndpoint(
             next = page.Cursor == 0 ? After(next.Database) : next with { Cursor = page.Cursor };
         }
 
-        await AnswerAsync(searched, unlisted, next);
+        await AnswerAsync(
+            searched,
+            unlisted,
+            next,
+            request is { Database: null, Prefix: null } ? attributes?.FrameworksWithoutKeys : null
+        );
 
         SearchPosition? After(int done) =>
             databases.Order().Where(one => one > done).Select(one => new SearchPosition(one, 0)).FirstOrDefault();
@@ -183,13 +188,19 @@ internal sealed partial class EndEndpoint(
         return request.Ends ? _ender.EndAsync(matches) : Task.CompletedTask;
     }
 
-    private Task AnswerAsync(long searched, long unlisted, SearchPosition? next) =>
+    private Task AnswerAsync(
+        long searched,
+        long unlisted,
+        SearchPosition? next,
+        IReadOnlyList<string>? frameworksWithoutKeys = null
+    ) =>
         AdminHttp.AnswerAsync(
             context,
             new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _ender.StopsSaves)
             {
                 Examined = _examined,
                 Unjudged = _ender.Unjudged,
+                FrameworksWithoutKeys = frameworksWithoutKeys,
             },
             AdminJson.Default.EndStep
         );

@@ -62,4 +62,7 @@ internal sealed record EndStep(long Searched, long Matched, long Unlisted, long 
 
     /// <summary>The sessions of which a search for an attribute could not tell whether they match.</summary>
     public long Unjudged { get; init; }
+
+    /// <summary>In a search of all sessions for an attribute: the named frameworks of which this step has met no key.</summary>
+    public IReadOnlyList<string>? FrameworksWithoutKeys { get; init; }
 }

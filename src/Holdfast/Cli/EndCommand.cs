@@ -138,6 +138,9 @@ internal static partial class EndCommand
             {
                 Examined = total.Examined + step.Examined,
                 Unjudged = total.Unjudged + step.Unjudged,
+                FrameworksWithoutKeys = total.FrameworksWithoutKeys is { } earlier
+                    ? [.. earlier.Intersect(step.FrameworksWithoutKeys ?? [])]
+                    : step.FrameworksWithoutKeys,
             };
             if (total.Next is null)
             {
@@ -177,6 +180,10 @@ internal static partial class EndCommand
                     + "For the logins of Holdfast.AspNetCore, use --user. "
                     + "A session is also left if it has this value in 'user', but the framework's login names somebody else. "
                     + "To find out which application has these sessions, search again with --database or --starting-with.",
+            total is { Examined: > 0, FrameworksWithoutKeys: [_, ..] unused }
+                ? $"no key fits '{string.Join("' or '", unused)}' of sessions.frameworks. If that application has sessions, "
+                    + "they may not have been searched: correct its prefix or database, or search them with --starting-with."
+                : null,
             total.Matched > 0 ? null
             : request.Attribute is not null && total.Examined == 0
                 ? "Holdfast has recognized no key as a session. Add --starting-with and the prefix of your sessions."

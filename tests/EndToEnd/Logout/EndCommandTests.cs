@@ -102,8 +102,8 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
             ]
         );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
-        await client.AskAsync("SET", $"sess:{0:x32}", """{"user":17}""");
-        Assert.Contains("no key has the form of a session", await EndAsync(holdfast, 1, "--attribute", "user=17"));
+        await client.AskAsync("SET", $"blog:{0:x32}", """{"user":17}""");
+        Assert.Contains("recognized no key as a session", await EndAsync(holdfast, 1, "--attribute", "user=17"));
         await client.AskAsync("SET", "shop:an.id.that.the.site.makes", """{"user":17}""");
         string[] values = ["""{"user":17}""", """{"passport":{"user":"17"}}""", """{"user":170}""", "encrypted"];
         await client.AskAsync(["MSET", .. values.SelectMany((value, index) => (string[])[$"shop:{index:x32}", value])]);
@@ -115,7 +115,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         Assert.Equal(":3\r\n", await client.AskAsync("DBSIZE"));
         Assert.Contains(
             "ended 1 session",
-            await EndAsync(holdfast, 0, "--starting-with", "sess:", "--attribute", "user=17", "--yes")
+            await EndAsync(holdfast, 0, "--starting-with", "blog:", "--attribute", "user=17", "--yes")
         );
         Assert.Contains("ended 1 session", await EndAsync(holdfast, 0, $"connect.sid=s%3A{2:x32}.signature", "--yes"));
     }
@@ -125,15 +125,19 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
     {
         await using var holdfast = await HoldfastProcess.StartAsync(
             _folder.Combine("data"),
-            environment: [Listing, ("HOLDFAST__REDIS__LISTEN_PORT", "0"), ("HOLDFAST__SESSIONS__FRAMEWORKS", "express,scs")]
+            environment:
+            [
+                Listing,
+                ("HOLDFAST__REDIS__LISTEN_PORT", "0"),
+                ("HOLDFAST__SESSIONS__FRAMEWORKS", "express,express,prefix=shop:"),
+            ]
         );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await client.AskAsync("SET", $"myapp:{0:x32}", """{"user":17}""");
-        await client.AskAsync("SET", $"scs:session:{0:x43}", "not gob");
+        await client.AskAsync("SET", $"shop:{0:x32}", """{"user":18}""");
 
         Assert.Contains("no key fits 'express' of", await EndAsync(holdfast, 1, "--attribute", "user=17"));
 
-        await client.AskAsync("DEL", $"scs:session:{0:x43}");
         await client.AskAsync("SET", $"sess:{0:x32}", """{"user":17}""");
         Assert.Contains("found 1 session", await EndAsync(holdfast, 0, "--attribute", "user=17"));
     }
