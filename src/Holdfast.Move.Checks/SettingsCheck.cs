@@ -281,11 +281,24 @@ internal sealed class SettingsCheck(HoldfastOptions options, AccessControl? acce
                         + "so give the application's cache a database of its own."
             );
         }
-        else if (options.Redis.AllowsFlush is true && habits.Setup.DisabledFlushes is [_, ..] disabled)
+
+        if (options.Redis.AllowsFlush is false || habits.Setup.DisabledFlushes is not [_, ..] disabled)
+        {
+            return;
+        }
+
+        var allowed = options.Redis.AllowsFlush is true ? "flushes" : "a flush where it recognizes no session";
+        var finding = $"The old store has turned off {string.Join(" and ", disabled)}, but Holdfast would allow {allowed}.";
+        if (habits.HasFlushes)
         {
             report.Notes.Add(
-                $"The old store has turned off {string.Join(" and ", disabled)}, but redis.allow_flush lets clients flush sessions. Remove that setting."
+                $"{finding} A client has flushed all the same. Unless your application needs that, set redis.allow_flush to false."
             );
+        }
+        else
+        {
+            report.Notes.Add($"{finding} Set redis.allow_flush to false.");
+            Propose("redis.allow_flush", "false", "refuses FLUSHDB and FLUSHALL");
         }
     }
 
