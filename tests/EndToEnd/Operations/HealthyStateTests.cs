@@ -144,7 +144,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
     [Fact]
     public async Task A_flush_through_a_proxy_degrades_both_and_only_the_instance_names_the_client()
     {
-        await using var instance = await StartAsync(s_password);
+        await using var instance = await StartAsync(s_password, ("HOLDFAST__REDIS__ALLOW_FLUSH", "true"));
         await using var proxy = await ProxyProcess.StartAsync([instance.Redis!]);
         await using var site = await RedisSocket.ConnectAsync(proxy.Redis);
         string[] keys = [.. Enumerable.Range(0, 100).Select(_ => $"sess:{RandomNumberGenerator.GetHexString(32)}")];
@@ -168,7 +168,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         Assert.DoesNotMatch("through|default", ofProxy);
         Assert.Contains("sessions in use: at least ", ofProxy, StringComparison.Ordinal);
         Assert.All([own, ofProxy], text =>
-            Assert.Matches(@"sessions in use: .*\n(session keys .*\n)*.*logins: .*\nmisses .*\nflush ", text)
+            Assert.Matches(@"sessions in use: .*\n(application .*\n( .*\n)*)*.*logins: .*\nmisses .*\nflush ", text)
         );
 
         Task BrowseAsync() => site.PipelineAsync([.. keys.Select(key => $"GET {key}")]);

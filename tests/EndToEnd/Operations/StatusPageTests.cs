@@ -84,7 +84,7 @@ public sealed class StatusPageTests
             await holdfast.Redis!.AskAsync($"SET {key} in EX 3600", $"GET {key}", $"EXPIRE {key} 3600");
         }
 
-        await UntilShownAsync(holdfast.Admin, @"Taken for sessions: sess:\* in database 0");
+        await UntilShownAsync(holdfast.Admin, @"Express \(sess:\* in database 0\)\. Logouts");
     }
 
     private static Task UntilShownAsync(Uri admin, params string[] patterns) => Eventually.TrueAsync(
