@@ -1,6 +1,7 @@
 using Holdfast.Embedded.Clock;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.Logouts;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
@@ -13,7 +14,8 @@ namespace Holdfast.Embedded;
 /// </summary>
 /// <remarks>
 /// Layout: <c>LOCK</c>, <c>FORMAT</c> (one line, written last when a store is created), <c>CREATING</c> (only during the creation),
-/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>LISTING</c> (only in some stores), <c>journal/</c>, <c>sessions/</c> (RocksDB).
+/// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>LISTING</c> (only in some stores),
+/// <c>RENEWED</c> (exact expiries), <c>journal/</c>, <c>logouts/</c>, <c>sessions/</c> (RocksDB).
 /// In format 1, the database is in <c>db/</c> and its keys and values are readable. A
 /// store is never created in a folder with other files.
 /// </remarks>
@@ -32,6 +34,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     // interrupted creation.
     private static readonly string[] Ignored = [LockName, "lost+found", CreatingName + ".tmp"];
 
+    private ListOpening _listOpening = ListOpening.OfNewStore;
+    private LogoutList? _logouts;
+
     public string Path => path;
 
     public long Bound => bound;
@@ -40,6 +45,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public Journal Journal => Opener.Journal!;
 
     public DatabaseOpener Opener => field ??= new(this, logger);
+
+    /// <summary>Only a folder that was opened has one.</summary>
+    public LogoutList Logouts => _logouts!;
 
     /// <summary>Disk space that is kept for deletes.</summary>
     public DiskReserve Reserve { get; } = new(path, 4 * RocksDatabaseSettings.GenerationBytes(path, bound)); // two merges of the whole journal
@@ -83,6 +91,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             folder.Secret = OwnSecret.Read(full);
             folder.Finish();
             folder.ReadOwnEntries(database);
+            folder._logouts = folder._listOpening.Open(folder, time, logger);
             return (folder, database);
         }
         catch (Exception error)
@@ -130,6 +139,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     public void Dispose()
     {
         Opener.Journal?.Dispose();
+        _logouts?.Dispose();
         held.Dispose();
     }
 
@@ -145,6 +155,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             }
 
             Opener.Load();
+            _listOpening = ListOpening.Find(Path, Journal.Recent.Active, time.GetUtcNow().ToUnixTimeMilliseconds());
             return OpenOrReadOnly();
         }
         catch (RocksDbException error)

@@ -6,6 +6,7 @@ using Holdfast.Embedded.Expiry;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.Logouts;
 using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly EntryReader _reader;
     private readonly SnapshotReader _snapshots;
     private readonly ExpiredEntries _expired;
+    private readonly RenewalTable _renewals;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitBatch _batch;
@@ -43,7 +45,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         RestoredBackupTime = BackupTime.Read(folder.Path);
         _current = new CurrentDatabase(database);
         ValueCache cache = new(options.CacheBytes);
-        RenewalTable renewals = new(options.RenewalBytes);
+        RenewalNotes notes = new(folder.Path, logger);
+        RenewalTable renewals = _renewals = new(options.RenewalBytes, notes);
+        renewals.Open(NowMs);
         RecentWrites recent = folder.Journal.Recent;
         DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
         (ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> previous) = OwnSecret.Choose(options, folder.Secret);
@@ -93,6 +97,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
             CompletesInline = options.CompletesOnWriter,
+            Logouts = new(folder.Logouts, _current, recent),
         };
         if (Cipher.Fastest is PlatformCipher)
         {
@@ -107,7 +112,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
         HistoryRoom history = new(folder.Clock, () => Room.BytesForValues, TableBytes, logger);
         SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
-        _expiry = new ExpiryThread(folder.Clock, reclaimer, logger);
+        _expiry = new ExpiryThread(folder.Clock, reclaimer, () => notes.Sync(NowMs), logger);
         _expiry.Start();
         _commitThread.Start();
     }
@@ -216,6 +221,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     internal FreeSpace Room { get; }
 
+    internal LogoutList Logouts => _directory.Logouts;
+
     /// <summary>True while a shortage of space is the only problem of writes, and still spares the existing keys.</summary>
     internal bool RefusesOnlyNewKeys => _space.Shortage == Shortage.NewKeys && !_commitThread.IsFailing;
 
@@ -235,7 +242,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
 
     /// <summary>
     /// Uses the time until <see cref="DisposeAsync"/> to make it and the next start short. The store goes on serving. A renewed entry
-    /// whose exact end is not written by then keeps its later end, as after a crash.
+    /// whose exact end is not written by then has that end only in the <see cref="RenewalNotes"/>.
     /// </summary>
     /// <param name="drain">The time until the stop.</param>
     internal void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
@@ -274,6 +281,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             Log.NotSealed(_logger, error.SafeReason());
         }
 
+        Logouts.Mark(_directory.Journal.Recent.Active.Number, isStopped: true);
+        _renewals.Close();
         await _current.EmptyAsync();
         _directory.Dispose();
     }

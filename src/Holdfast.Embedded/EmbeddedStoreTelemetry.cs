@@ -151,4 +151,14 @@ internal static partial class Log
         "{Path} cannot be written ({Reason}): after a restart, expired sessions may be removed later. "
         + "Check the disk and its free space")]
     public static partial void ClockNotSaved(ILogger logger, string path, string reason);
+
+    [LoggerMessage(243, LogLevel.Warning,
+        "The list of logouts in {Path} cannot be written ({Reason}): a restore or a repair may then not know them all. "
+        + "Check the disk and its free space")]
+    public static partial void LogoutsNotListed(ILogger logger, string path, string reason);
+
+    [LoggerMessage(244, LogLevel.Warning,
+        "{Path} cannot be written ({Reason}): if this process crashes, renewed keys can expire up to a tenth of their TTL late. "
+        + "Check the disk and its free space")]
+    public static partial void RenewalsNotNoted(ILogger logger, string path, string reason);
 }

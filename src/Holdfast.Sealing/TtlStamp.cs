@@ -24,6 +24,10 @@ internal static class TtlStamp
     /// <summary>What <see cref="Read"/> returns for a TTL. That is within 2 %, or 0 for more than five years.</summary>
     public static int Round(int seconds) => Decode(Encode(seconds, SlackState.None));
 
+    /// <summary>The most by which a TTL that <see cref="Read"/> has returned can be too short.</summary>
+    public static int MostError(int seconds) =>
+        1 + (UnitSeconds[(Encode(seconds, SlackState.None) >> CountBits) % UnitSeconds.Length] / 2);
+
     public static void Write(int seconds, Span<byte> nonce, SlackState slack = SlackState.None, bool isSession = false)
     {
         int stamp = Encode(seconds, slack) + (isSession ? SlackStates << (UnitBits + CountBits) : 0);

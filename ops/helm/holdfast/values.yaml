@@ -56,7 +56,7 @@ volume:
 
 # Restores or repairs the embedded store before the server starts. It acts once, and only within an hour of 'time' (date +%s).
 #   {time: 1800000000, action: restore, backup: /backups/monday}
-#   {time: 1800000000, action: repair}
+#   {time: 1800000000, action: repair, options: [--keep-sessions]}
 recovery: {}
 
 # It also takes clusterIP, loadBalancerClass, loadBalancerSourceRanges and externalTrafficPolicy.

@@ -303,6 +303,7 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
+            MayEndLogins = kind == ChangeKind.Put && Session is not null && Order.Has(Intent.Remove),
             LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout
                 ? (ushort)logout.Ttl.TotalSeconds
                 : default,

@@ -22,6 +22,9 @@ public sealed class BackupSeries(string folder, string store)
     /// <summary>The folder that holds the backups.</summary>
     public string Folder => folder;
 
+    /// <summary>The folder for the copy of the store's list of logouts.</summary>
+    internal string LogoutsFolder => Logouts.ListMirror.FolderIn(folder, _mark);
+
     /// <summary>Where the complete backup of this second is.</summary>
     public string PathOf(DateTimeOffset time) =>
         Path.Combine(folder, time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + _mark);

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.Logouts;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Systems;
 
@@ -49,12 +50,14 @@ public static class StoreBackup
             throw new IOException($"{storeFolder}: no room to begin a backup: {shortage}.");
         }
 
+        ListPosition position = new(store.Logouts.Files.Id, store.Logouts.End); // before the copy, so that no logout falls between the two
         await endGeneration();
         string staging = FreeStagingPath(storeFolder);
         try
         {
             int format = BackupFormat.Lower(staging, Link(current, store.Journal, staging), now.ToUnixTimeMilliseconds(), cancellationToken);
             BackupTime.Write(staging, now);
+            position.Write(staging);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
@@ -66,7 +69,7 @@ public static class StoreBackup
         }
     }
 
-    /// <summary>Makes a store from a backup. Locks the target folder, which must be absent or empty, and verifies every file.</summary>
+    /// <summary>Makes a store from a backup, and undoes the later logouts. Locks the target folder, which must be absent or empty, and verifies every file.</summary>
     /// <param name="directory">The backup.</param>
     /// <param name="options">Contains the path of the new store.</param>
     /// <param name="cancellationToken">Stops the restore. The folder is then not a store and must be emptied.</param>
@@ -77,8 +80,15 @@ public static class StoreBackup
 
     /// <summary>Makes a store from a backup, and reports the number of bytes copied.</summary>
     /// <inheritdoc cref="RestoreAsync(string, EmbeddedStoreOptions, CancellationToken)"/>
-    public static async Task RestoreAsync(
-        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, CancellationToken cancellationToken)
+    public static Task RestoreAsync(
+        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, CancellationToken cancellationToken) =>
+        RestoreAsync(directory, options, progress, logouts: null, cancellationToken);
+
+    /// <summary>Makes a store from a backup, and applies the later logouts. Returns what the operator must know about them.</summary>
+    /// <param name="logouts">Null to apply none.</param>
+    /// <inheritdoc cref="RestoreAsync(string, EmbeddedStoreOptions, CancellationToken)" path="/exception"/>
+    internal static async Task<List<string>> RestoreAsync(
+        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, RestoredLogouts? logouts, CancellationToken cancellationToken)
     {
         RefuseSeries(directory);
         BackupManifest manifest = BackupManifest.Read(directory);
@@ -89,6 +99,7 @@ public static class StoreBackup
             throw new IOException($"{target}: no room for what is to be restored: {shortage}.");
         }
 
+        LogoutsSinceBackup? since = logouts?.Find(directory, manifest.Format, target);
         string database = folder.DatabaseOf(manifest.Format);
         AtomicFile.MakePrivateFolder(database);
         long total = manifest.BytesTotal;
@@ -104,9 +115,11 @@ public static class StoreBackup
             }
         }
 
+        List<string> notes = logouts?.Apply(since!, folder, cancellationToken) ?? [];
         AtomicFile.SyncFolder(database);
         BackupTime.Write(target, BackupTime.Of(directory));
         folder.Format.Write(manifest.Format); // the first start converts an old store
+        return notes;
 
         void Copied(long bytes) => progress?.Report(new BackupProgress(done = Math.Min(total, done + bytes), total));
     }
@@ -135,7 +148,7 @@ public static class StoreBackup
             + "or TTLs from 'holdfast sessions expire-unlisted'. See docs/operate/upgrading.md#formats.",
     };
 
-    /// <summary>A restore undoes logouts, so the operator chooses the backup.</summary>
+    /// <summary>A restore loses the later logins, so the operator chooses the backup.</summary>
     private static void RefuseSeries(string directory)
     {
         if (!File.Exists(Path.Combine(directory, BackupManifest.FileName)) && BackupSeries.FindNewestOfEachStore(directory) is [_, ..] newest)

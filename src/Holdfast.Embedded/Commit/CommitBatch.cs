@@ -343,7 +343,8 @@ internal sealed class CommitBatch(
         EntryState state = PutAndCache(id, kind, value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, change.IsSession, isImmutable);
         if (endsAtMs > nowMs)
         {
-            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, version ?? state.WriteId, storedEndMs, endsAtMs) { Slack = change.Slack };
+            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, version ?? state.WriteId, storedEndMs, endsAtMs)
+                { Slack = change.Slack, ChangesUntilMs = nowMs + (storedEndMs - endsAtMs) };
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
             renewals.Add(renewal);

@@ -35,7 +35,7 @@ internal sealed class CommitThread(
 
     private static readonly TimeSpan IdleWait = DiskSpaceMonitor.Interval;
 
-    // Renewals that the drain and the stop together do not settle within this time stay as after a crash.
+    // Renewals that the drain and the stop together do not settle within this time stay in their notes.
     private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(3);
 
     // Waits for the disk take real time, even if a test controls the clock for expiry.
@@ -55,6 +55,8 @@ internal sealed class CommitThread(
 
     /// <inheritdoc cref="EmbeddedStoreOptions.CompletesOnWriter"/>
     public bool CompletesInline { get; init; }
+
+    public required LogoutRecorder Logouts { private get; init; }
 
     public void Start()
     {
@@ -156,6 +158,8 @@ internal sealed class CommitThread(
             }
         }
 
+        Logouts.Record(batch.Records, _decided, nowMs);
+
         // Requests that write nothing wait too, because their results may depend on an earlier write of the same batch.
         Acknowledge(WriteBatchToLog());
     }
@@ -172,6 +176,7 @@ internal sealed class CommitThread(
         {
             using RocksDatabase database = current.TryAcquire()!;
             journal.Rotate(database);
+            Logouts.NoteNewGeneration();
             _merges.Wake();
             _wantsMerge = false;
         }
@@ -272,6 +277,7 @@ internal sealed class CommitThread(
         {
             _inDoubt?.NoteVoid();
             _inDoubt = null;
+            Logouts.NoteNewGeneration();
         }
 
         CheckSpace(); // the reserve may have been released for it, and no value may take that space

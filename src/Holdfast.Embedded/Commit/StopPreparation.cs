@@ -9,8 +9,8 @@ namespace Holdfast.Embedded.Commit;
 /// For three quarters of the drain, the commits settle renewals. Then the journal is merged, so that the next start has little of
 /// it to replay.
 /// <para>
-/// Rails waits only one second for a restart. So the stop writes just one more step of renewals, and the remaining keys can
-/// expire up to 10 % of their TTL late. After a drain of less than four seconds, the stop writes on, up to three seconds in
+/// Rails waits only one second for a restart. So the stop writes just one more step of renewals, and leaves the others to
+/// the <see cref="RenewalNotes"/>. After a drain of less than four seconds, the stop writes on, up to three seconds in
 /// total.
 /// </para>
 /// </remarks>

@@ -6,9 +6,10 @@ namespace Holdfast.Embedded.Expiry;
 /// <summary>
 /// Keeps the <see cref="ExpiryClock"/> and runs the <see cref="SpaceReclaimer"/>. Not a thread of the pool, because both block.
 /// </summary>
-internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, ILogger logger) : IDisposable
+internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, Action syncRenewals, ILogger logger) : IDisposable
 {
     private const int RoundsPerSave = 40;
+    private const int RoundsPerRenewalSync = 120;
 
     private readonly CancellationTokenSource _stop = new();
     private Thread? _thread;
@@ -43,6 +44,11 @@ internal sealed class ExpiryThread(ExpiryClock clock, SpaceReclaimer reclaimer, 
             if (round % RoundsPerSave == 0)
             {
                 Save();
+            }
+
+            if (round % RoundsPerRenewalSync == 0)
+            {
+                syncRenewals();
             }
 
             reclaimer.RunIfDue(_stop.Token);

@@ -34,8 +34,8 @@ internal readonly record struct JournalSeal(long Generation, long End)
     public StoreOpenException Refuse(string file) =>
         new(
             $"{file}: the database is damaged or incomplete and was not opened: this file lacks writes that it had at the last stop. "
-                + "Nothing was dropped. If the folder is a copy, copy it again into an empty folder. Otherwise run 'holdfast repair', or "
-                + $"delete {FileName} beside this file to start without those writes. Both can undo logouts."
+                + "Nothing was dropped. If the folder is a copy, copy it again into an empty folder. Otherwise run 'holdfast repair'. "
+                + $"If you delete {FileName} beside this file instead, Holdfast starts without those writes, which can undo logouts."
         );
 
     private static string[] FilesIn(string folder) => Directory.GetFiles(folder, $"*{Extension}");

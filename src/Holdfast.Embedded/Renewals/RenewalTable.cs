@@ -8,7 +8,7 @@ namespace Holdfast.Embedded.Renewals;
 /// and no read finds it meanwhile.
 /// </remarks>
 /// <param name="capacityBytes">Above this, the oldest renewals are to be settled: their exact ends go to the disk.</param>
-internal sealed class RenewalTable(long capacityBytes)
+internal sealed class RenewalTable(long capacityBytes, RenewalNotes notes)
 {
     /// <summary>Less than a thousand renewals, so that a commit that settles them stays short.</summary>
     public const long StepBytes = 256 * 1024;
@@ -28,6 +28,33 @@ internal sealed class RenewalTable(long capacityBytes)
     public IEnumerable<Renewal> OldestFirst => _byAge;
 
     public Renewal? Find(long writeId) => _byWrite.TryGetValue(writeId, out LinkedListNode<Renewal>? node) ? node.Value : null;
+
+    /// <summary>Takes the exact ends that an earlier process has noted. They are never settled, because their keys are unknown.</summary>
+    public void Open(long nowMs)
+    {
+        List<RenewalNote> kept = [];
+        long room = _capacityBytes;
+        foreach (RenewalNote note in notes.Read(nowMs).OrderByDescending(note => note.StoredEndMs - note.EndsAtMs))
+        {
+            Renewal renewal = Renewal.Of(note);
+            if ((room -= renewal.CostBytes) >= 0 && _byWrite.TryAdd(note.WriteId, new(renewal)))
+            {
+                kept.Add(note);
+                renewal.Slot = kept.Count;
+            }
+        }
+
+        notes.Reset(kept);
+    }
+
+    /// <summary>Puts the ends that are not settled on the disk. No renewal is applied afterwards.</summary>
+    public void Close()
+    {
+        List<Renewal> all = [.. _byWrite.Values.Select(node => node.Value)];
+        all.ForEach(renewal => renewal.SetFrozen(true));
+        notes.Reset(all.ConvertAll(renewal => renewal.ToNote()));
+        notes.Dispose();
+    }
 
     /// <summary>Call this before a snapshot of the database is taken. Every thread may.</summary>
     public PinnedRenewals Pin()
@@ -59,6 +86,7 @@ internal sealed class RenewalTable(long capacityBytes)
     /// <summary>Call this before the entry is written.</summary>
     public void Add(Renewal renewal)
     {
+        renewal.NoteIn(notes);
         _byWrite[renewal.WriteId] = _byAge.AddLast(renewal);
         _bytes += renewal.CostBytes;
     }
@@ -75,7 +103,13 @@ internal sealed class RenewalTable(long capacityBytes)
         }
 
         Interlocked.Increment(ref _removals);
-        if (_byWrite.TryRemove(renewal.WriteId, out LinkedListNode<Renewal>? node))
+        if (!_byWrite.TryRemove(renewal.WriteId, out LinkedListNode<Renewal>? node))
+        {
+            return;
+        }
+
+        notes.FreeSlot(renewal.Slot);
+        if (node.List is not null)
         {
             _byAge.Remove(node);
             _bytes -= renewal.CostBytes;

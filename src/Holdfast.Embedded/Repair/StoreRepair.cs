@@ -1,8 +1,10 @@
 using System.Text;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Journaling;
+using Holdfast.Embedded.Logouts;
 using Holdfast.Embedded.RocksDb;
 using Holdfast.Sealing;
+using Holdfast.Sessions;
 
 namespace Holdfast.Embedded.Repair;
 
@@ -10,7 +12,7 @@ namespace Holdfast.Embedded.Repair;
 /// <remarks>
 /// The repair finds the keys in the files itself, because RocksDB's iterators end at a damaged block. RocksDB then reads each key. Where
 /// it cannot, as without a file's footer or index, the readable row with the highest sequence number counts. Each dropped block could
-/// hold logouts. <c>TableRepairTests</c> and <c>LeveledRepairTests</c> fail if a new RocksDB changes its formats. Each failure is a
+/// hold logouts, so the repair also applies the <see cref="LogoutList"/>. <c>TableRepairTests</c> and <c>LeveledRepairTests</c> fail if a new RocksDB changes its formats. Each failure is a
 /// <see cref="StoreOpenException"/>, or one of the <see cref="DiskErrors"/>.
 /// </remarks>
 internal sealed class StoreRepair : IDisposable
@@ -21,6 +23,9 @@ internal sealed class StoreRepair : IDisposable
     private readonly RepairSwap _swap;
     private SalvagedDatabase? _database;
     private SalvagedJournal? _journal;
+    private List<Damage> _findings = [];
+    private RepairedLogouts? _logouts;
+    private Reach _reach;
 
     /// <summary>Locks the folder.</summary>
     public StoreRepair(string path)
@@ -28,6 +33,12 @@ internal sealed class StoreRepair : IDisposable
         _folder = DataDirectory.LockForRepair(path);
         _swap = new(_folder.Path);
     }
+
+    /// <summary>With <see cref="RecoveryChoice.EndSessions"/>, the repair removes all sessions.</summary>
+    public RecoveryChoice Choice { get; init; }
+
+    /// <summary>The number of rescued entries that the repair has removed again, for a logout or for the <see cref="Choice"/>.</summary>
+    public long Removed { get; private set; }
 
     private List<Generation> Generations => _journal?.Generations ?? [];
 
@@ -57,7 +68,42 @@ internal sealed class StoreRepair : IDisposable
             findings.Add(new(journal, "the journal is missing", new(_database.WrittenUpTo, null)));
         }
 
-        return [.. findings, .. _database.Findings, .. _journal?.Findings ?? []];
+        _findings = [.. findings, .. _database.Findings, .. _journal?.Findings ?? []];
+        ListFiles? list = ListFiles.Of(_folder.Path);
+        _reach = list is null ? Reach.Unknown : ListMark.FindReach(list);
+        _logouts = _findings.Exists(damage => damage.Loss is not null)
+            ? new(list?.Read(from: 0) ?? [], firstLostGeneration: _database.HasLoss ? 0 : _database.Merged + 1)
+            : null;
+        return _findings;
+    }
+
+    /// <summary>Follows <see cref="Examine"/>. Returns why the repair may undo logouts, or null if it undoes none.</summary>
+    public string? FindDoubt(DateTimeOffset now)
+    {
+        if (_logouts is null)
+        {
+            return null;
+        }
+
+        if (_reach == Reach.Unknown)
+        {
+            return "the store has no complete list of its logouts";
+        }
+
+        if (_reach == Reach.ActiveGeneration && _findings.Except(_database!.Findings).Any(damage => damage.Loss is not null))
+        {
+            return "the machine has stopped before the list of logouts was on the disk, and the journal is damaged";
+        }
+
+        long nowMs = now.ToUnixTimeMilliseconds();
+        return
+            _findings.Exists(_logouts.MayLack)
+            && (
+                _database!.ReadEntries().Any(row => _logouts.IsOlderThanList(row.Key.Span, row.Value.Span, nowMs))
+                || Generations.Exists(generation => _logouts.HasOlderThanList(generation, nowMs))
+            )
+            ? "the store has sessions that are older than the complete part of its list of logouts"
+            : null;
     }
 
     /// <summary>Follows <see cref="Examine"/>. Returns the folder that keeps the old files.</summary>
@@ -89,6 +135,11 @@ internal sealed class StoreRepair : IDisposable
 
             Write(target, cancellationToken);
             _database.Dispose(); // Windows cannot move open files
+            if (_reach == Reach.ActiveGeneration)
+            {
+                ListMark.Remove(ListFiles.FolderIn(_folder.Path)); // the next start cannot complete the list from the new journal
+            }
+
             _swap.Commit();
         }
         finally
@@ -117,6 +168,11 @@ internal sealed class StoreRepair : IDisposable
             mark = Merge.Run(generation, database, mark);
         }
 
+        if (_logouts is not null || Choice == RecoveryChoice.EndSessions)
+        {
+            Removed = SessionRemoval.RemoveWhere(database, IsEnded, cancellationToken);
+        }
+
         owners.Apply(database, cancellationToken);
         using Journal journal = Journal.Empty(
             new(Path.Combine(target, DataDirectory.JournalName)),
@@ -126,6 +182,9 @@ internal sealed class StoreRepair : IDisposable
         journal.Restart(database);
         new FormatFile(target).Write(FormatFile.AddJournalTo(Math.Max(mark.TablesFormat, _folder.Format.Current)));
     }
+
+    private bool IsEnded(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry) =>
+        (Choice == RecoveryChoice.EndSessions && SessionRemoval.MayBeSession(entry)) || _logouts?.IsEnded(key, entry) is true;
 
     /// <summary>Returns the oldest format that can hold the entries.</summary>
     private int CopyEntries(RocksDatabase database, OwnerRepair owners, CancellationToken cancellationToken)

@@ -3,10 +3,12 @@ using System.Runtime.InteropServices;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
+using Holdfast.Embedded.Logouts;
 using Holdfast.Engines.Features;
 using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Systems;
+using Holdfast.Threading;
 
 namespace Holdfast.Engines.Embedded;
 
@@ -19,6 +21,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     private EmbeddedSessionStore? _store;
     private EmbeddedBackups? _backups;
     private ScheduledBackups? _scheduled;
+    private ListMirror? _mirror;
 
     public BackupOptions Schedule { get; init; } = new();
 
@@ -39,7 +42,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string Target => Path.GetFullPath(options.Path);
 
-    public Func<CancellationToken, Task>? ScheduleLoop => _scheduled is null ? null : _scheduled.RunAsync;
+    public Func<CancellationToken, Task>? ScheduleLoop => _scheduled is null ? null : RunScheduleAsync;
 
     public IBackgroundBackups? Background => _scheduled;
 
@@ -120,11 +123,16 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
     public string? FindVersionLimit(string directory) => StoreBackup.FindVersionLimit(directory);
 
-    public async Task RestoreAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken)
+    public async Task<List<string>> RestoreAsync(
+        RestoreRequest request,
+        Action<CopyProgress> report,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await StoreBackup.RestoreAsync(directory, options, new ProgressRelay(report), cancellationToken);
+            RestoredLogouts logouts = new(request.Choice, request.OldData, Schedule.Path, request.UndoesFlushes, time);
+            return await StoreBackup.RestoreAsync(request.Backup, options, new ProgressRelay(report), logouts, cancellationToken);
         }
         catch (StoreOpenException failure)
         {
@@ -176,6 +184,27 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
                 logger
             );
             _scheduled.RegisterMetrics(meters);
+            _mirror = new(Store.Logouts, series.LogoutsFolder, logger);
         }
+    }
+
+    private async Task MirrorLogoutsAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await time.DelayToTickAsync(TimeSpan.FromSeconds(1), stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _mirror!.Update(); // also at the stop
+            stopping.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>If one of the two loops fails, the other ends too, so that the host can start both again.</summary>
+    private async Task RunScheduleAsync(CancellationToken stopping)
+    {
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Task[] loops = [_scheduled!.RunAsync(both.Token), MirrorLogoutsAsync(both.Token)];
+        await Task.WhenAny(loops);
+        await both.CancelAsync();
+        await Task.WhenAll(loops);
     }
 }

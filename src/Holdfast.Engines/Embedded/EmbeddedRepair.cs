@@ -2,6 +2,7 @@ using Holdfast.Embedded;
 using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Repair;
 using Holdfast.Engines.Features;
+using Holdfast.Sessions;
 
 namespace Holdfast.Engines.Embedded;
 
@@ -10,15 +11,20 @@ internal sealed class EmbeddedRepair(string path, TimeProvider time) : IRepair
 {
     public string Target => Path.GetFullPath(path);
 
-    public string? Run(Func<IReadOnlyList<(string Text, bool LosesWrites)>, bool> decide, CancellationToken cancellationToken)
+    public RepairResult? Run(RecoveryChoice choice, Func<RepairFindings, bool> decide, CancellationToken cancellationToken)
     {
         try
         {
-            using StoreRepair repair = new(path);
-            var findings = repair
-                .Examine(cancellationToken)
-                .ConvertAll(damage => (damage.NoLaterThan(time.GetUtcNow()).ToString(), damage.Loss is not null));
-            return findings.Count > 0 && decide(findings) ? repair.Apply(time.GetUtcNow(), cancellationToken) : null;
+            using StoreRepair repair = new(path) { Choice = choice };
+            var damage = repair.Examine(cancellationToken);
+            RepairFindings findings = new(
+                damage.ConvertAll(one => one.NoLaterThan(time.GetUtcNow()).ToString()),
+                LosesWrites: damage.Exists(one => one.Loss is not null),
+                repair.FindDoubt(time.GetUtcNow())
+            );
+            return damage.Count > 0 && decide(findings)
+                ? new(repair.Apply(time.GetUtcNow(), cancellationToken), repair.Removed)
+                : null;
         }
         catch (StoreOpenException refusal)
         {

@@ -1,3 +1,5 @@
+using Holdfast.Sessions;
+
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine saves what can be read of a damaged store: <c>holdfast repair</c>. The store is not open.</summary>
@@ -6,8 +8,15 @@ internal interface IRepair
     /// <summary>Where the store is, for messages.</summary>
     string Target { get; }
 
-    /// <summary>Examines the store, and blocks meanwhile. Returns the folder with the damaged files; null if it has changed nothing.</summary>
+    /// <summary>Examines the store, and blocks meanwhile. Returns null if it has changed nothing.</summary>
     /// <param name="decide">Gets the findings, if there are any, and returns whether to repair.</param>
     /// <exception cref="IOException">The message explains the cause to an operator.</exception>
-    string? Run(Func<IReadOnlyList<(string Text, bool LosesWrites)>, bool> decide, CancellationToken cancellationToken);
+    RepairResult? Run(RecoveryChoice choice, Func<RepairFindings, bool> decide, CancellationToken cancellationToken);
 }
+
+/// <param name="Doubt">Why the repair may undo logouts; null if it undoes none.</param>
+internal sealed record RepairFindings(IReadOnlyList<string> Damage, bool LosesWrites, string? Doubt);
+
+/// <param name="OldFiles">The folder with the damaged files.</param>
+/// <param name="Removed">The number of rescued keys that were removed again, for a logout or for the operator's choice.</param>
+internal sealed record RepairResult(string OldFiles, long Removed);

@@ -11,10 +11,6 @@ namespace Holdfast.Cli;
 /// <summary><c>holdfast backup</c> has the running server copy its store. <c>holdfast restore</c> makes a store from the copy.</summary>
 internal static class BackupCommands
 {
-    private const string LogoutsUndone =
-        "sessions that were logged out since this backup are valid again. If that is unacceptable, start the server where no client "
-        + "reaches it, and run 'holdfast sessions end-all' with the same --port, --data or --config. That logs everybody out.";
-
     public static Command Backup(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "The folder for the backup, on the server's machine. It must be new or empty." };
@@ -45,14 +41,28 @@ internal static class BackupCommands
     public static Command Restore(Terminal terminal)
     {
         Argument<string> folder = new("DIR") { Description = "The backup." };
-        Command restore = new(
-            "restore",
-            "Restores a backup into an absent or empty data folder. Sessions that were logged out since the backup come back.")
+        Option<string> oldData = new("--old-data")
+        {
+            HelpName = "DIR",
+            Description = "The earlier data folder, with its list of logouts. A folder beside the new one is found without this option.",
+        };
+        Option<bool> undoFlushes = new("--undo-flushes")
+        {
+            Description = "Brings back the keys of databases that were flushed since the backup, also by 'sessions end-all'.",
+        };
+        Command restore = new("restore", "Restores a backup into an absent or empty data folder, and applies the logouts since that backup.")
         {
             folder,
+            oldData,
+            undoFlushes,
         };
-        restore.SetAction((parsed, cancellation) => RestoreAsync(
-            terminal, Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed, cancellation));
+        RecoveryOptions choice = new(restore);
+        restore.SetAction((parsed, cancellation) =>
+        {
+            RestoreRequest request = new(
+                Path.GetFullPath(parsed.GetRequiredValue(folder)), choice.Read(parsed), parsed.GetValue(oldData), parsed.GetValue(undoFlushes));
+            return RestoreAsync(terminal, request, parsed, cancellation);
+        });
         return ConfigCommand.AddOptions(restore);
     }
 
@@ -110,7 +120,7 @@ internal static class BackupCommands
         }
     }
 
-    private static async Task<int> RestoreAsync(Terminal terminal, string directory, ParseResult parsed, CancellationToken cancellation)
+    private static async Task<int> RestoreAsync(Terminal terminal, RestoreRequest request, ParseResult parsed, CancellationToken cancellation)
     {
         if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options })
         {
@@ -130,9 +140,10 @@ internal static class BackupCommands
         var target = restore.Target;
         try
         {
-            await ProgressDisplay.ShowAsync(terminal, "restore", report => restore.RestoreAsync(directory, report, cancellation));
-            terminal.Output.MarkupLineInterpolated($"[green]restored[/] {directory} to {target}");
-            terminal.Error.MarkupLineInterpolated($"[yellow]warning:[/] {LogoutsUndone}");
+            List<string> notes = [];
+            await ProgressDisplay.ShowAsync(terminal, "restore", async report => notes = await restore.RestoreAsync(request, report, cancellation));
+            terminal.Output.MarkupLineInterpolated($"[green]restored[/] {request.Backup} to {target}");
+            notes.ForEach(terminal.Output.WriteLine);
             return ExitCode.Success;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
+using Holdfast.Sessions;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -8,10 +9,9 @@ namespace Holdfast.Cli;
 /// <summary><c>holdfast repair</c> shows the damage of a stopped store. With <c>--yes</c>, it saves all that can be read.</summary>
 internal static class RepairCommand
 {
-    private const string LogoutsUndone =
-        "logouts of that time may be undone by the repair, and sessions of that time may be missing or have an older value. "
-        + "A large collection may lose the items of its damaged chunks: the server rebuilds it at its first use, and logs that. "
-        + "To log everybody out afterwards, start the server where no client reaches it, and run 'holdfast sessions end-all'.";
+    private const string WritesLost =
+        "sessions of that time may be missing or have an older value. "
+        + "A large collection may lose the items of its damaged chunks: the server rebuilds it at its first use, and logs that.";
 
     public static Command Create(Terminal terminal)
     {
@@ -20,14 +20,24 @@ internal static class RepairCommand
             Description = "Rescues all readable sessions, and keeps the damaged files. Without it, nothing is changed.",
         };
         Command command = new("repair", "Shows which data of a stopped server is damaged, and when it was written.") { yes };
+        RecoveryOptions choice = new(command);
         command.SetAction(
             (parsed, cancellation) =>
-                Task.Run(() => Run(terminal, parsed, parsed.GetValue(yes), cancellation), CancellationToken.None)
+                Task.Run(
+                    () => Run(terminal, parsed, parsed.GetValue(yes), choice.Read(parsed), cancellation),
+                    CancellationToken.None
+                )
         );
         return ConfigCommand.AddOptions(command);
     }
 
-    private static int Run(Terminal terminal, ParseResult parsed, bool repairs, CancellationToken cancellation)
+    private static int Run(
+        Terminal terminal,
+        ParseResult parsed,
+        bool repairs,
+        RecoveryChoice choice,
+        CancellationToken cancellation
+    )
     {
         if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options })
         {
@@ -45,7 +55,7 @@ internal static class RepairCommand
 
         try
         {
-            return Run(terminal, repair, repairs, cancellation);
+            return Run(terminal, repair, repairs, choice, cancellation);
         }
         catch (IOException failure)
         {
@@ -57,44 +67,51 @@ internal static class RepairCommand
         }
     }
 
-    private static int Run(Terminal terminal, IRepair repair, bool repairs, CancellationToken cancellation)
+    private static int Run(Terminal terminal, IRepair repair, bool repairs, RecoveryChoice choice, CancellationToken cancellation)
     {
-        var isDamaged = false;
+        RepairFindings? found = null;
         terminal.Output.WriteLine($"reading all files of {repair.Target}");
-        if (repair.Run(Show, cancellation) is { } kept)
+        var result = repair.Run(choice, Show, cancellation);
+        if (found is null)
         {
-            terminal.Output.MarkupLineInterpolated(
-                $"[green]repaired.[/] Start the server. The old files are in {kept}: delete that folder when you no longer need it."
-            );
+            terminal.Output.MarkupLine("[green]no damage.[/] Nothing was changed.");
+            return ExitCode.Success;
         }
-        else if (isDamaged)
+
+        if (result is null)
         {
             return terminal.Fail(
-                "nothing was changed. Add --yes to save all that can be read. The damaged files are kept.",
+                found.Doubt is not null && choice == RecoveryChoice.None
+                    ? $"nothing was changed, because a repair could undo logouts: {found.Doubt}. Add --yes, and choose: {RecoveryText.Choices}"
+                    : "nothing was changed. Add --yes to save all that can be read. The damaged files are kept.",
                 ExitCode.Failure
             );
         }
-        else
-        {
-            terminal.Output.MarkupLine("[green]no damage.[/] Nothing was changed.");
-        }
 
+        terminal.Output.WriteLine(
+            choice == RecoveryChoice.EndSessions ? RecoveryText.DescribeEnded(result.Removed)
+            : found.Doubt is { } doubt ? RecoveryText.DescribeKept(doubt)
+            : $"No logout is undone. Keys that the list of logouts has removed again: {result.Removed:N0}."
+        );
+        terminal.Output.MarkupLineInterpolated(
+            $"[green]repaired.[/] Start the server. The old files are in {result.OldFiles}: delete that folder when you no longer need it."
+        );
         return ExitCode.Success;
 
-        bool Show(IReadOnlyList<(string Text, bool LosesWrites)> findings)
+        bool Show(RepairFindings findings)
         {
-            isDamaged = true;
-            foreach (var (text, _) in findings)
+            found = findings;
+            foreach (var text in findings.Damage)
             {
                 terminal.Output.MarkupLineInterpolated($"[red]damaged:[/] {text}");
             }
 
-            if (findings.Any(finding => finding.LosesWrites))
+            if (findings.LosesWrites)
             {
-                terminal.Output.MarkupLineInterpolated($"[yellow]warning:[/] {LogoutsUndone}");
+                terminal.Output.MarkupLineInterpolated($"[yellow]warning:[/] {WritesLost}");
             }
 
-            return repairs;
+            return repairs && (findings.Doubt is null || choice != RecoveryChoice.None);
         }
     }
 }

@@ -46,7 +46,8 @@ public sealed class BackupTests : IDisposable
 
         var restored = await HoldfastProcess.RunAsync(_folder.Path, ["restore", "copy", "--config", "two.yaml"]);
         Assert.True(restored.ExitCode == 0, restored.Error);
-        Assert.Matches("(?s)^restore: 0 % of .*restore: 100 % of .*logged out since this backup.*holdfast sessions end-all", restored.Error);
+        Assert.Matches("(?s)^restore: 0 % of .*restore: 100 % of ", restored.Error);
+        Assert.Contains("No logout is undone", restored.Output, StringComparison.Ordinal);
         var twice = await HoldfastProcess.RunAsync(_folder.Path, ["restore", "copy", "--config", "two.yaml"]);
         Assert.Equal(1, twice.ExitCode);
         Assert.Contains(_folder.Combine("two"), twice.Error, StringComparison.Ordinal);
@@ -113,7 +114,7 @@ public sealed class BackupTests : IDisposable
     public async Task On_a_terminal_a_restore_shows_a_bar()
     {
         var backup = RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Stores", "format-2-backup");
-        using HoldfastOnTerminal terminal = new($"restore --data '{_folder.Combine("data")}' '{backup}'", columns: 110, rows: 40);
+        using HoldfastOnTerminal terminal = new($"restore --keep-sessions --data '{_folder.Combine("data")}' '{backup}'", columns: 110, rows: 40);
 
         var screen = await terminal.Process.StandardOutput.ReadToEndAsync().WithinLimitAsync();
 

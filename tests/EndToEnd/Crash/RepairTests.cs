@@ -43,7 +43,7 @@ public sealed class RepairTests : IDisposable
         DamageLargeValue();
 
         Assert.Contains("'holdfast repair'", (await HoldfastProcess.RefuseAsync(Data))?.Output);
-        Assert.Matches("(?s)damaged: .* about 2.* UTC.*logouts of that time may be undone.*--yes", await RepairAsync(1));
+        Assert.Matches("(?s)damaged: .* about 2.* UTC.*sessions of that time may be missing.*--yes", await RepairAsync(1));
         Assert.Contains(Path.Combine(Data, "damaged-"), await RepairAsync(0, "--yes"));
         Assert.Contains("no damage", await RepairAsync(0));
         await using var repaired = await HoldfastProcess.StartAsync(Data, environment: settings);

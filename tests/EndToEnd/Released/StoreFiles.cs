@@ -18,7 +18,7 @@ internal static class StoreFiles
         {
             var restore = await Testing.HoldfastProcess.RunAsync(
                 Path.GetDirectoryName(data)!,
-                ["restore", source],
+                ["restore", source, "--keep-sessions"],
                 ("HOLDFAST__STORAGE__EMBEDDED__PATH", data)
             );
             Assert.True(restore.ExitCode == 0, restore.Error);

@@ -25,7 +25,7 @@ initContainers:
   - name: recovery
     {{- include "holdfast.container" $ | nindent 4 }}
     command: [sh, -c, {{ $.Files.Get "recover" | replace "$" "$$" | quote }}, recover]
-    args: {{ list (int64 .time | toString) .action (.backup | default "") | toJson }}
+    args: {{ concat (list (int64 .time | toString) .action (.backup | default "")) (.options | default list) | toJson }}
     workingDir: /volume
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
