@@ -65,7 +65,6 @@ internal static class PrimaryStatus
         var cause = copies switch
         {
             { Required: > 0 } => $"{string.Join(", ", copies.OtherCandidates)} can confirm a commit that no standby has",
-            { CommitLevel: "off" or "local" } => $"synchronous_commit is {copies.CommitLevel}",
             _ => "synchronous_standby_names is empty",
         };
         return $"{Loss} lose the newest sessions and undo the newest logouts: {cause}.";
@@ -138,14 +137,6 @@ internal static class PrimaryStatus
             yield return new(
                 $"{old.Address} still runs as a primary. An instance that cannot reach the new one uses it, and undoes logouts. Stop it.",
                 LosesWrites: true
-            );
-        }
-
-        if (copies is { CommitLevel: "off" })
-        {
-            yield return new(
-                "synchronous_commit is off, so a crash of PostgreSQL loses acknowledged writes. Turn it on for Holdfast's user.",
-                LosesWrites: false
             );
         }
 

@@ -12,6 +12,13 @@ internal static class Commands
         set_config('enable_indexscan', 'on', true), set_config('jit', 'off', true)
         """;
 
+    /// <summary>The <c>synchronous_commit</c> of a client's write: the server's setting, raised so far that the commit waits for the disks.</summary>
+    public const string CommitLevelSql =
+        "CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END";
+
+    /// <summary>A column that gives its transaction that level. A setting of the connection would not hold behind PgBouncer.</summary>
+    public const string DurableCommitSql = $"set_config('synchronous_commit', {CommitLevelSql}, true)";
+
     public static NpgsqlParameter Value<T>(T value) => new NpgsqlParameter<T> { TypedValue = value };
 
     /// <summary>A timeout for <c>set_config</c>.</summary>

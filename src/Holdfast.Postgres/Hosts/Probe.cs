@@ -10,10 +10,10 @@ namespace Holdfast.Postgres.Hosts;
 /// <param name="hasPatroni">Whether to ask who has set the synchronous standbys, which takes that role too.</param>
 internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
 {
-    private const string RoleSql = """
+    private const string RoleSql = $"""
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
           extract(epoch FROM clock_timestamp())::float8 * 1000,
-          current_setting('synchronous_standby_names'), current_setting('synchronous_commit'), pg_backend_pid(),
+          current_setting('synchronous_standby_names'), {CommitLevelSql}, pg_backend_pid(),
           current_setting('default_transaction_isolation') = 'serializable'
         """;
 

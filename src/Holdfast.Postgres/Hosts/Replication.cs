@@ -9,7 +9,7 @@ internal sealed partial record Replication
     /// <summary>The setting <c>synchronous_standby_names</c>.</summary>
     public string StandbyNames { get; init; } = "";
 
-    /// <summary>The setting <c>synchronous_commit</c>, as it holds for Holdfast's user.</summary>
+    /// <summary>The setting <c>synchronous_commit</c>, as it holds for the writes of clients. It is never <c>off</c> or <c>local</c>.</summary>
     public string CommitLevel { get; init; } = "on";
 
     /// <summary>True if that is <c>remote_apply</c> for the whole server. A setting of a role would not reach connections that are open.</summary>
@@ -44,7 +44,7 @@ internal sealed partial record Replication
     {
         get
         {
-            if (string.IsNullOrWhiteSpace(StandbyNames) || CommitLevel is "off" or "local")
+            if (string.IsNullOrWhiteSpace(StandbyNames))
             {
                 return 0;
             }

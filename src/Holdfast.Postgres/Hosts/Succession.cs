@@ -55,9 +55,7 @@ internal sealed class Succession
             return "belongs to another cluster than the last primary, and is read-only. It is used once it takes writes";
         }
 
-        // With this setting, a crash loses the newest writes, and the operator has accepted that.
-        bool mayHaveCrashed = answer.Cluster == Current.Cluster && Current.Replication.CommitLevel == "off";
-        bool hasLogouts = LastLogout is null || answer.Holds == LastLogout || mayHaveCrashed;
+        bool hasLogouts = LastLogout is null || answer.Holds == LastLogout;
         bool hasTables = answer.HasTables || !Current.HasTables;
         return (hasLogouts && hasTables, answer.ReceiptProblem) switch
         {

@@ -11,10 +11,9 @@ internal sealed class StandbyCounter : IReplicas, ISender<StandbyCounter.Questio
 {
     private const string Sql = $$"""
         SELECT {{WalReceivers.ColumnsSql}},
-          (CASE current_setting('synchronous_commit') WHEN 'off' THEN pg_current_wal_insert_lsn()
-            ELSE pg_current_wal_flush_lsn() END - '0/0')::bigint,
+          (pg_current_wal_flush_lsn() - '0/0')::bigint,
           coalesce(array_agg((flush_lsn - '0/0')::bigint) FILTER (WHERE is_standby AND flush_lsn IS NOT NULL), '{}'),
-          current_setting('synchronous_standby_names'), current_setting('synchronous_commit')
+          current_setting('synchronous_standby_names')
         FROM {{WalReceivers.TableSql}}
         """;
 
@@ -65,7 +64,7 @@ internal sealed class StandbyCounter : IReplicas, ISender<StandbyCounter.Questio
     private static Func<long?, ReplicaCount> Read(NpgsqlDataReader row, string primary)
     {
         (long end, long[] confirmed) = (row.GetInt64(4), row.GetFieldValue<long[]>(5));
-        Replication copies = WalReceivers.Read(row, new() { StandbyNames = row.GetString(6), CommitLevel = row.GetString(7) });
+        Replication copies = WalReceivers.Read(row, new() { StandbyNames = row.GetString(6) });
         return position =>
             copies.Candidates is null
                 ? new(WriteResult.Ok, copies.Guaranteed, primary)

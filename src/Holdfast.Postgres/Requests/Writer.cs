@@ -36,8 +36,9 @@ internal sealed class Writer(
     private const int BatchesPerId = 1000;
 
     /// <summary>Another server than the primary does nothing, and returns no row.</summary>
-    private const string Sql = """
-        SELECT holdfast_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17), clock_timestamp()
+    private const string Sql = $"""
+        SELECT holdfast_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17), clock_timestamp(),
+          {DurableCommitSql}
         WHERE pg_postmaster_start_time() = $18
         """;
 

@@ -12,8 +12,7 @@ public sealed class ReplicationTests
     [InlineData("2 (a, b, c)", "on", 2)]
     [InlineData("FIRST 3 (a, b, c)", "on", 3)]
     [InlineData("any 2(a,b)", "remote_apply", 2)]
-    [InlineData("a", "local", 0)]
-    public void The_required_standbys_follow_from_two_settings(string names, string level, int required) =>
+    public void The_required_standbys_follow_from_their_list_at_each_commit_level(string names, string level, int required) =>
         Assert.Equal(required, new Replication { StandbyNames = names, CommitLevel = level }.Required);
 
     [Theory]

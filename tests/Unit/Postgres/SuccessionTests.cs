@@ -75,16 +75,6 @@ public sealed class SuccessionTests
     }
 
     [Fact]
-    public void A_crash_may_lose_writes_if_commits_do_not_wait_for_the_disk()
-    {
-        Answer(s_first with { Replication = new() { CommitLevel = "off" } });
-
-        Answer(Server(2, cluster: 100, timeline: 2));
-
-        Assert.Equal(HostState.Primary, _election.Hosts[0].State);
-    }
-
-    [Fact]
     public void A_primary_that_turns_read_only_gets_reads_again_after_a_pause()
     {
         Answer(s_first with { IsReadOnly = true });
