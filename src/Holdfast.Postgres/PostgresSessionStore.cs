@@ -78,7 +78,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             options.ReadsStandbys,
             hasPatroni: options.PatroniPort != 0
         );
-        StoreMetrics metrics = _metrics = new(meters, Hosts);
+        StandbyWait = new StandbyWait(Hosts, options.Timeout / 5, time); // leaves an attempt the time for its commit
+        StoreMetrics metrics = _metrics = new(meters, Hosts, StandbyWait);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _standbys = new StandbyCounter(new PrimaryLink(Hosts, metrics, time), Hosts, options.Timeout, time);
@@ -118,7 +119,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             options.EndOfRound
         );
         _commits = new(
-            _links[options.Connections..].Select(link => new Writer(link, Hosts, Vacuum, metrics, _writeHealth, () => NowMs)),
+            _links[options.Connections..].Select(link => new Writer(link, Hosts, Vacuum, metrics, _writeHealth, StandbyWait, () => NowMs)),
             options.CompletesInline,
             time,
             options.EndOfRound
@@ -168,6 +169,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     internal override IEntryStore Adapted => this;
 
     internal HostWatch Hosts { get; }
+
+    internal StandbyWait StandbyWait { get; }
 
     internal VacuumWatch Vacuum { get; }
 
@@ -288,6 +291,6 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private async Task OpenAndSweepAsync()
     {
         await _opening.RunAsync().ConfigureAwait(false);
-        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, _time).RunAsync()).ConfigureAwait(false);
+        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, _time).RunAsync(), StandbyWait.RunAsync(new PrimaryLink(Hosts, _metrics, _time))).ConfigureAwait(false);
     }
 }

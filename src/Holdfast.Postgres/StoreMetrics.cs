@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Requests;
 
 namespace Holdfast.Postgres;
 
@@ -18,7 +19,7 @@ internal sealed class StoreMetrics : IDisposable
     private long _expiredKeys;
 
     /// <param name="meters">If null, the store creates a meter.</param>
-    public StoreMetrics(IMeterFactory? meters, HostWatch hosts)
+    public StoreMetrics(IMeterFactory? meters, HostWatch hosts, StandbyWait standbyWait)
     {
         Meter meter = meters?.Create(MeterName) ?? (_ownMeter = new Meter(MeterName));
         _statements = Counter("statements", "SQL statements for reads or writes. One statement can serve many requests");
@@ -47,7 +48,7 @@ internal sealed class StoreMetrics : IDisposable
             () => hosts.Clock.Deviations.Select(clock => new Measurement<double>(clock.AheadMs / 1000.0, ClockLabel(clock.Name))),
             description: "How far a host's or this instance's clock is ahead of the time used for expiry; 0 if within a second"
         );
-        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => copies.Guaranteed);
+        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => standbyWait.IsInForce ? 1 : copies.Guaranteed);
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);
         Gauge("commits_waiting", "1 while writes fail for lack of a synchronous standby", copies => copies.LacksStandby ? 1 : 0);
 

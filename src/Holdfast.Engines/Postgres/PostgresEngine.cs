@@ -76,7 +76,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
-        var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, time.GetUtcNow() - Store.Hosts.Now);
+        var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, Store.StandbyWait.IsInForce, time.GetUtcNow() - Store.Hosts.Now);
         var standbyProblem = Store.StandbyReads?.FindProblem();
         var clockWarning = Store.Hosts.Clocks.Warning;
         var obstacle = _failover?.Obstacle;
@@ -92,6 +92,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         var risk =
             clockWarning is not null ? "a clock is wrong"
             : obstacle is not null ? $"a failover would not work now: {obstacle.Problem}"
+            : Store.StandbyWait.FindProblem() is { } uncopied ? $"a failover could undo logouts: {uncopied}"
             : standbyProblem is not null ? "standby reads are not ready"
             : null;
         if (risk is not null && status.Health == StatusHealth.Healthy)

@@ -10,11 +10,13 @@ internal static class PrimaryStatus
         "Holdfast cannot see which standbys are synchronous. Grant its user the role pg_read_all_stats.";
 
     /// <param name="refusal">Why the primary gets no further connections; null if it does.</param>
+    /// <param name="waitsForStandby">Whether Holdfast itself lets logouts and saves wait for an asynchronous standby.</param>
     /// <param name="watchedSince">The zero of the steady clock in the reports.</param>
     public static EngineStatus Of(
         StoreHealth storage,
         IReadOnlyList<HostReport> hosts,
         string? refusal,
+        bool waitsForStandby,
         DateTimeOffset watchedSince
     )
     {
@@ -23,7 +25,7 @@ internal static class PrimaryStatus
         {
             Hosts = [.. hosts.Select(host => ViewOf(host, copies, watchedSince))],
             WriteProblem = storage.CanRead ? storage.Reason : null,
-            Copies = copies is null ? null : DescribeLoss(copies),
+            Copies = copies is null ? null : DescribeLoss(copies, waitsForStandby),
             Warnings = [.. FindWarnings(hosts, copies, refusal)],
         };
         return storage.IsHealthy && hosts.FirstOrDefault(host => !host.IsInOrder) is { } sick
@@ -39,7 +41,7 @@ internal static class PrimaryStatus
         $"synchronous_standby_names lets {string.Join(", ", copies.OtherCandidates)} confirm commits. A logical subscriber or a backup "
         + "tool cannot replace the primary, so a failover can undo logouts. List only the standbys there, by name.";
 
-    private static string DescribeLoss(Replication copies)
+    private static string DescribeLoss(Replication copies, bool waitsForStandby)
     {
         const string Loss = "Losing the primary now would";
         if (copies.LacksStandby)
@@ -52,6 +54,11 @@ internal static class PrimaryStatus
             return $"{Loss} lose no session: a synchronous standby has every acknowledged write.";
         }
 
+        if (waitsForStandby)
+        {
+            return $"{Loss} lose only the newest renewals: Holdfast confirms a save or a logout when an asynchronous standby has it.";
+        }
+
         if (copies.Connected is null)
         {
             return "The server does not show its standbys, so Holdfast cannot say what its loss would cost. Ask your provider.";
@@ -62,11 +69,9 @@ internal static class PrimaryStatus
             return $"{Loss} lose all sessions, unless its disk survives: no standby is connected.";
         }
 
-        var cause = copies switch
-        {
-            { Required: > 0 } => $"{string.Join(", ", copies.OtherCandidates)} can confirm a commit that no standby has",
-            _ => "synchronous_standby_names is empty",
-        };
+        var cause = copies.Candidates is null
+            ? "Holdfast cannot wait for a standby, because its user lacks the role pg_read_all_stats"
+            : "no standby keeps up with the primary";
         return $"{Loss} lose the newest sessions and undo the newest logouts: {cause}.";
     }
 

@@ -47,6 +47,9 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             _ => true,
         };
 
+    /// <summary>True for a logout and for a client's new value. A lost renewal only makes a session expire a little earlier.</summary>
+    public bool NeedsStandby => MayLogOut || (Kind == ChangeKind.Put && Key[0] != DatabaseCode.Own);
+
     /// <summary>The put of an entry from another store. An end in its header stays there unused, because the tag covers it.</summary>
     public static RowChange Of(int database, SealedEntry entry) =>
         new(ChangeKind.Put, RowKeys.Of(database, entry.Name), Condition.Absent)

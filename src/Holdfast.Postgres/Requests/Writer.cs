@@ -26,6 +26,7 @@ internal sealed class Writer(
     VacuumWatch vacuum,
     StoreMetrics metrics,
     WriteHealth health,
+    StandbyWait standbys,
     Func<long> nowMs
 ) : ISender<Commit>
 {
@@ -263,6 +264,12 @@ internal sealed class Writer(
         if (isUnconfirmed)
         {
             throw new IOException("the wait for the synchronous standby was cancelled");
+        }
+
+        // A batch without commits asks for an earlier one, which may have been a logout.
+        if (commits is [] || commits.Exists(commit => Array.Exists(commit.Changes, change => change.NeedsStandby)))
+        {
+            await standbys.WaitAsync(connection, primary).ConfigureAwait(false);
         }
 
         health.NoteConfirmed(primary.Answer);

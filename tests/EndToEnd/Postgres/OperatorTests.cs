@@ -60,7 +60,7 @@ public sealed class OperatorTests
 
         await ExpectAsync(
             holdfast,
-            $"HEALTHY .* would lose the newest sessions .* {primary.Address} Primary .* {second.Address} Standby",
+            $"HEALTHY .* would lose only the newest renewals.* {primary.Address} Primary .* {second.Address} Standby",
             "status"
         );
         await ExpectAsync(holdfast, "pg_dump", "backup", "/backup");
@@ -105,7 +105,7 @@ public sealed class OperatorTests
         await primary.SetAsync("synchronous_standby_names", "*");
         await ExpectAsync(holdfast, $"^not now: .* lets {name} confirm commits", "ok-to-stop", standby.Address);
         await primary.SetAsync("synchronous_standby_names", "ANY 1 (*)");
-        await ExpectAsync(holdfast, $"undo the newest logouts: {name} can confirm", "status");
+        await ExpectAsync(holdfast, $"when an asynchronous standby has it.* lets {name} confirm commits", "status");
 
         await primary.AskAsync("REVOKE pg_read_all_stats FROM holdfast");
         await client.AskAsync("SET", "a", "v");
