@@ -15,6 +15,8 @@ internal sealed record EngineCapabilities(Capabilities Store)
 
     public IRestore? Restore { get; init; }
 
+    public IRestoredStorage? RestoredStorage { get; init; }
+
     public IRepair? Repair { get; init; }
 
     public ISchema? Schema { get; init; }

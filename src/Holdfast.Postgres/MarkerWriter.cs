@@ -7,7 +7,7 @@ using Npgsql;
 namespace Holdfast.Postgres;
 
 /// <summary>Writes the <see cref="Markers"/> when they are needed. Whatever makes that fail also fails clients' writes, and is reported there.</summary>
-internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider time)
+internal sealed class MarkerWriter(HostWatch hosts, Chores chores, RestoredTables restored, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -17,11 +17,11 @@ internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider 
         while (!hosts.Stopping.IsCancellationRequested)
         {
             // A row that is inserted during a restore would make the restore's COPY fail.
-            if (hosts.PrimaryAnswer is { IsReadOnly: false, HasTables: true, Markers: { } markers })
+            if (hosts.PrimaryAnswer is { IsReadOnly: false, Markers: { } markers })
             {
-                if (markers.AnchorXid is null)
+                if (markers.StampXid is null || markers.IsStampCopied)
                 {
-                    await WriteAsync(Markers.WriteAnchor).ConfigureAwait(false);
+                    await WriteAsync(markers.WriteStamp).ConfigureAwait(false);
                 }
 
                 if (hosts.Clock is { PrimaryAheadMs: not 0, IsConfirmed: true })
@@ -30,6 +30,7 @@ internal sealed class MarkerWriter(HostWatch hosts, Chores chores, TimeProvider 
                 }
             }
 
+            await restored.RecordDoubtAsync().ConfigureAwait(false);
             await Task.Delay(s_interval, time, hosts.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

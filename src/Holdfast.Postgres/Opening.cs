@@ -50,7 +50,8 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
                 }
 
                 logger.TablesReady(tables.IsNew ? "created" : "found", Schema.Format);
-                (_problem, _isDone) = (null, true);
+                _problem = null;
+                _isDone = await WaitForExaminationAsync().ConfigureAwait(false);
                 return;
             }
 
@@ -66,7 +67,7 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
     }
 
     /// <summary>Returns why no request can be sent now, or null.</summary>
-    public string? FindObstacle() => hosts.FindObstacle() ?? (_isDone ? null : _problem ?? "the tables are being checked");
+    public string? FindObstacle() => hosts.FindObstacle() ?? (_isDone ? null : _problem ?? hosts.PrimaryAnswer?.ReceiptProblem ?? "the tables are being checked");
 
     /// <summary>Returns null as soon as requests can be sent, or else the reason at the end of a request's time.</summary>
     public async Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken)
@@ -91,6 +92,22 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
         string? obstacle = await WaitForPrimaryAsync(cancellationToken).ConfigureAwait(false);
         TimeSpan apart = DateTimeOffset.FromUnixTimeMilliseconds(hosts.NowMs) - time.GetUtcNow();
         return obstacle ?? (apart.Duration() > s_clocksApartMax ? "the time of PostgreSQL was not known yet" : null);
+    }
+
+    /// <summary>No request may use tables that could be a restore. Returns false at the stop.</summary>
+    private async Task<bool> WaitForExaminationAsync()
+    {
+        if (hosts.EntriesFile is null)
+        {
+            hosts.ExamineSoon();
+        }
+
+        while (hosts.EntriesFile is null && !hosts.Stopping.IsCancellationRequested)
+        {
+            await Task.Delay(s_pollInterval, time, hosts.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return hosts.EntriesFile is not null;
     }
 
     /// <summary>Returns why the functions are too old to serve, or null.</summary>

@@ -78,6 +78,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             options.ReadsStandbys,
             hasPatroni: options.PatroniPort != 0
         );
+        Restored = new RestoredTables(Hosts, time);
         StandbyWait = new StandbyWait(Hosts, options.Timeout / 5, time); // leaves an attempt the time for its commit
         StoreMetrics metrics = _metrics = new(meters, Hosts, StandbyWait);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
@@ -171,6 +172,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     internal HostWatch Hosts { get; }
 
     internal StandbyWait StandbyWait { get; }
+
+    internal RestoredTables Restored { get; }
 
     internal VacuumWatch Vacuum { get; }
 
@@ -291,6 +294,6 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private async Task OpenAndSweepAsync()
     {
         await _opening.RunAsync().ConfigureAwait(false);
-        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, _time).RunAsync(), StandbyWait.RunAsync(new PrimaryLink(Hosts, _metrics, _time))).ConfigureAwait(false);
+        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, Restored, _time).RunAsync(), StandbyWait.RunAsync(new PrimaryLink(Hosts, _metrics, _time))).ConfigureAwait(false);
     }
 }

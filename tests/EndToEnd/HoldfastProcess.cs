@@ -173,9 +173,13 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
             environment);
 
     /// <summary>Starts the program on PostgreSQL, with a listener for Redis clients, and waits until it is ready.</summary>
-    public static async Task<HoldfastProcess> StartOnPostgresAsync(string url, params (string Name, string Value)[] environment)
+    public static async Task<HoldfastProcess> StartOnPostgresAsync(string url, params (string Name, string Value)[] environment) =>
+        await (await StartUnreadyOnPostgresAsync(url, environment)).ReadyAsync();
+
+    /// <summary>The same, without waiting until it is ready.</summary>
+    public static async Task<HoldfastProcess> StartUnreadyOnPostgresAsync(string url, params (string Name, string Value)[] environment)
     {
-        HoldfastProcess started = await StartWithAsync(
+        return await StartWithAsync(
             folder => $"""
             listen_address: 127.0.0.1
             listen_port: 0
@@ -189,7 +193,6 @@ internal sealed partial class HoldfastProcess : IAsyncDisposable
 
             """,
             environment);
-        return await started.ReadyAsync();
     }
 
     /// <summary>Starts the program with these settings of its store and a listener for Redis clients, and waits until it is ready.</summary>

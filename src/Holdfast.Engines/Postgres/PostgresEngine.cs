@@ -13,7 +13,7 @@ namespace Holdfast.Engines.Postgres;
 
 /// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time) : IEngine, IHosts
+internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time) : IEngine, IHosts, IRestoredStorage
 {
     private PostgresSessionStore? _store;
     private FailoverWatch? _failover;
@@ -35,6 +35,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
             Schema = new PostgresSchema(options, time),
             CheckFiles = CheckFiles,
             Hosts = this,
+            RestoredStorage = _store is null ? null : this,
             HostStops = _store is null ? null : new StandbyStops(_store, time),
         };
 
@@ -114,6 +115,10 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
             ],
         };
     }
+
+    public bool AwaitsChoice => Store.Restored.AwaitsChoice;
+
+    public Task<string?> AcceptAsync(bool endsSessions) => Store.Restored.AcceptAsync(endsSessions);
 
     public IEnumerable<(string Address, string State)> ReadStates() =>
         Store.Hosts.Read().Select(host => (host.Address.ToString(), host.IsInOrder ? StatusHistory.Up : host.State.ToString()));

@@ -131,8 +131,8 @@ internal static class PrimaryStatus
         if (primary.Answer!.Timeline == HostAnswer.NoTimeline)
         {
             yield return new(
-                $"{primary.Address} does not tell its timeline. So a failover that loses writes looks like a restore, and needs a restart "
-                    + "of Holdfast. If your provider lets you, allow pg_current_wal_lsn and pg_walfile_name.",
+                $"{primary.Address} does not tell its timeline. So a failover that loses writes looks like a restore, and stops all requests "
+                    + "until you accept it. If your provider lets you, allow pg_current_wal_lsn and pg_walfile_name.",
                 LosesWrites: false
             );
         }

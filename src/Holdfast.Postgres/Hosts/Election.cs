@@ -203,7 +203,7 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
     private void Judge(TimeSpan now)
     {
         List<HostAnswer> contenders = FindContenders();
-        string? objection = contenders is [var only] ? Succession.FindObjection(only) : null;
+        string? objection = contenders is [var only] ? Succession.Examine(only) : null;
         if (contenders.Count == 1 && objection is null)
         {
             Succession.Accept(contenders[0], now);

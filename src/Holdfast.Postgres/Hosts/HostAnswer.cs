@@ -32,7 +32,7 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
     /// <summary>True if <c>ALTER SYSTEM</c> has set its <c>synchronous_standby_names</c>. Only asked beside Patroni.</summary>
     public bool HasPinnedStandbys { get; init; }
 
-    /// <summary>Null on a standby, and with a <see cref="ReceiptProblem"/>.</summary>
+    /// <summary>Null on a standby, with a <see cref="ReceiptProblem"/>, and while the tables are not complete.</summary>
     public Markers? Markers { get; init; }
 
     /// <summary>True if the table of entries is there, and no restore is still filling it.</summary>

@@ -26,6 +26,7 @@ internal sealed class HostPoller(int host, Server server, Probe probe, HostWatch
 
     private Link? _link;
     private bool _mustReconnect;
+    private bool _mustAskDetails;
 
     private HostReport Report => watch.Read()[host];
 
@@ -34,6 +35,9 @@ internal sealed class HostPoller(int host, Server server, Probe probe, HostWatch
 
     /// <summary>The next question goes over a new connection.</summary>
     public void Reconnect() => Volatile.Write(ref _mustReconnect, true);
+
+    /// <summary>The next question is a complete one.</summary>
+    public void AskDetailsSoon() => Volatile.Write(ref _mustAskDetails, true);
 
     public async Task RunAsync()
     {
@@ -85,7 +89,7 @@ internal sealed class HostPoller(int host, Server server, Probe probe, HostWatch
 
     private async Task AskAsync(long round, CancellationToken giveUp)
     {
-        bool withDetails = round % RoundsPerDetails == 0;
+        bool withDetails = Interlocked.Exchange(ref _mustAskDetails, false) || round % RoundsPerDetails == 0;
         try
         {
             if (Interlocked.Exchange(ref _mustReconnect, false))
@@ -187,7 +191,7 @@ internal sealed class HostPoller(int host, Server server, Probe probe, HostWatch
         {
             election.Answered(host, answer, askedAt, watch.Now);
             watch.Clocks.Note(election, host, clockMs, (askedAt, clockReadBy), _link.IsLocal);
-            if (election.Hosts[host].State == HostState.Primary && !isKnown && answer.ReceiptProblem is null)
+            if (election.Hosts[host].State == HostState.Primary && !isKnown && answer.HasTables)
             {
                 watch.NoteLoss(sought, answer);
                 election.Succession.Found(newest, askedAt);

@@ -25,7 +25,7 @@ internal enum HostState
     /// <summary>It claims to be the primary, and so does another server, and no promotion decides between them.</summary>
     Rival,
 
-    /// <summary>It is the only primary, but not the last one, and may lack logouts. A restored backup is such a server.</summary>
+    /// <summary>It is the only primary, but may lack logouts, as a restored backup does. An operator must choose what to serve.</summary>
     Behind,
 
     /// <summary>With standby reads: it is a primary that no standby follows, as in a drill, or for a moment in a failover.</summary>

@@ -78,6 +78,9 @@ internal sealed class HostWatch : IAsyncDisposable
     /// <inheritdoc cref="Succession.LastLogout"/>
     public Receipt? LastLogout => Locked(() => _election.Succession.LastLogout);
 
+    /// <inheritdoc cref="Succession.EntriesFile"/>
+    public long? EntriesFile => Locked(() => _election.Succession.EntriesFile);
+
     /// <summary>Why the primary gets no further connections; null if it does.</summary>
     public string? Refusal => Locked(() => _pool?.Links.Refusal);
 
@@ -88,6 +91,27 @@ internal sealed class HostWatch : IAsyncDisposable
 
     /// <inheritdoc cref="LostWrites.FindWarning"/>
     public string? Loss => Locked(() => _lostWrites.FindWarning(Now));
+
+    /// <summary>Call this after a change of the tables, so that the hosts are asked for them soon.</summary>
+    public void ExamineSoon() => Array.ForEach(_pollers, poller => poller.AskDetailsSoon());
+
+    /// <summary>Returns the host in the state <see cref="HostState.Behind"/>, or null.</summary>
+    public (Server Server, HostAnswer Answer, bool HasOwnEvidence)? FindBehind()
+    {
+        long nowMs = NowMs;
+        lock (_lock)
+        {
+            foreach ((int host, HostReport report) in _election.Hosts.Index())
+            {
+                if (report is { State: HostState.Behind, Answer: { } answer })
+                {
+                    return (_servers[host], answer, _election.Succession.HasOwnEvidenceAgainst(answer, nowMs));
+                }
+            }
+
+            return null;
+        }
+    }
 
     /// <summary>The connections of the requests, if they lead to this host.</summary>
     public LinkPool? PoolOf(int host) => Locked(() => _pool?.Host == host ? _pool.Value.Links : null);
@@ -112,7 +136,7 @@ internal sealed class HostWatch : IAsyncDisposable
                 _pool = (host, new LinkPool(closing => ConnectAsync(host, answer.StartedAt, closing), _connections, _time));
             }
 
-            return new Primary(_servers[host].Address, answer, _pool.Value.Links, _replaced.Token);
+            return new Primary(_servers[host].Address, answer, _pool.Value.Links, _replaced.Token) { EntriesFile = _election.Succession.EntriesFile };
         }
     }
 

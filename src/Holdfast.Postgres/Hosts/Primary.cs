@@ -1,4 +1,5 @@
 using Holdfast.Postgres.Connecting;
+using Holdfast.Postgres.Tables;
 using Npgsql;
 
 namespace Holdfast.Postgres.Hosts;
@@ -12,6 +13,9 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// <summary>How long the server may work on a guarded statement.</summary>
     public TimeSpan StatementTimeout { get; init; }
 
+    /// <inheritdoc cref="Succession.EntriesFile"/>
+    public long? EntriesFile { get; init; }
+
     /// <inheritdoc cref="Link.IsDirect"/>
     public bool IsDirect { get; init; }
 
@@ -21,7 +25,7 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     /// </summary>
     public NpgsqlBatchCommand Guard() =>
         Commands.Statement(
-            "SELECT pg_postmaster_start_time(), set_config('statement_timeout', $1, true)",
+            $"SELECT pg_postmaster_start_time(), {Markers.EntriesFileSql}, set_config('statement_timeout', $1, true)",
             Commands.Milliseconds(StatementTimeout)
         );
 
@@ -31,6 +35,7 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
     {
         await results.ReadAsync().ConfigureAwait(false);
         Confirm(results.GetDateTime(0), Answer.StartedAt);
+        ConfirmTable(results.GetFieldValue<long?>(1), EntriesFile);
         await results.NextResultAsync().ConfigureAwait(false);
     }
 
@@ -40,6 +45,16 @@ internal readonly record struct Primary(HostAddress Address, HostAnswer Answer, 
         if (startedAt != expected)
         {
             throw new IOException(OtherServer);
+        }
+    }
+
+    /// <summary>A restore can replace the table between two questions to the host, so each statement checks which one it has used.</summary>
+    /// <exception cref="IOException">The table has a file that this instance has not examined yet.</exception>
+    public static void ConfirmTable(long? file, long? examined)
+    {
+        if (file is not null && examined is not null && file != examined)
+        {
+            throw new IOException("the table of sessions was just replaced, and is being checked for a restore");
         }
     }
 }

@@ -38,10 +38,9 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
         SELECT coalesce(substring(current_setting('primary_conninfo') FROM '\mapplication_name *= *''?([^'' &]+)'), current_setting('cluster_name'))
         """;
 
-    /// <summary>Also finds a recent receipt, which limits the search for the newest. pg_restore creates the primary key when all rows are in.</summary>
+    /// <summary>Also finds a recent receipt, which limits the search for the newest.</summary>
     private const string ReceiptsSql = """
-        SELECT to_regclass('holdfast_entries_pkey') IS NOT NULL,
-          EXISTS (SELECT FROM holdfast_receipts WHERE writer = $1 AND batch >= $2), recent.*
+        SELECT EXISTS (SELECT FROM holdfast_receipts WHERE writer = $1 AND batch >= $2), recent.*
         FROM (SELECT) one LEFT JOIN (
           (SELECT writer, batch, written_at FROM holdfast_receipts WHERE writer BETWEEN 0 AND $3 ORDER BY writer DESC LIMIT 1)
           UNION ALL
@@ -139,19 +138,18 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
                 Value(Receipt.DatedWriter(-1, nowMs)),
                 Value(Receipt.LastDatedWriter)
             );
-            (bool hasTables, bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts)
+            (bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts)
                 .ConfigureAwait(false);
             Receipt? newest = await FindNewestAsync(connection, recent, nowMs).ConfigureAwait(false);
-            Markers markers = await RunAsync(connection, Markers.Ask(), Markers.Read).ConfigureAwait(false);
-            return (answer with { HasTables = hasTables, Holds = holds ? lastLogout : null, Markers = markers }, newest);
+            Markers? markers = await RunAsync(connection, Markers.Ask(), Markers.Read).ConfigureAwait(false);
+            return (answer with { HasTables = markers is not null, Holds = holds ? lastLogout : null, Markers = markers }, newest);
         }
         catch (PostgresException refusal) when (!EndsConnection(refusal))
         {
             return (answer with { ReceiptProblem = Failures.Explain(refusal) }, null);
         }
 
-        static (bool, bool, Receipt?) ReadReceipts(NpgsqlDataReader row) =>
-            (row.GetBoolean(0), row.GetBoolean(1), ReadReceipt(row, 2));
+        static (bool, Receipt?) ReadReceipts(NpgsqlDataReader row) => (row.GetBoolean(0), ReadReceipt(row, 1));
     }
 
     /// <summary>Asks a standby which timeline it is on. That can change at any moment, and decides which primary is in use.</summary>

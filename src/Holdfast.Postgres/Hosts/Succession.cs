@@ -15,6 +15,15 @@ internal sealed class Succession
     private readonly Dictionary<long, HostAnswer> _upstreams = [];
     private TimeSpan _acknowledgedAt = TimeSpan.MinValue;
 
+    /// <summary>The last answer whose tables were complete, and were found to be no restore.</summary>
+    private HostAnswer? _trusted;
+
+    /// <summary>The verdict on the last complete tables. It holds while a lock or a running restore hides the markers.</summary>
+    private bool _mayBeRestored;
+
+    /// <summary>The file of the table that requests may use; null before the first look at complete tables.</summary>
+    public long? EntriesFile => _trusted?.Markers!.EntriesFile;
+
     /// <summary>The last answer of the server in use; null before any primary has answered.</summary>
     public HostAnswer? Current { get; private set; }
 
@@ -42,8 +51,37 @@ internal sealed class Succession
         }
     }
 
-    /// <summary>Returns why a primary that no promotion has replaced cannot be used, or null.</summary>
-    public string? FindObjection(HostAnswer answer)
+    /// <summary>Returns why a primary that no promotion has replaced cannot be used, or null. With null, requests may use its tables.</summary>
+    public string? Examine(HostAnswer answer)
+    {
+        if (FindObjection(answer) is { } objection)
+        {
+            return objection;
+        }
+
+        if (answer.Markers is not null)
+        {
+            _mayBeRestored = RestoreRule.MayBeRestored(answer, _trusted, HasLastLogout(answer));
+            _trusted = _mayBeRestored ? _trusted : answer;
+        }
+
+        return _mayBeRestored ? $"has tables that were restored, copied or emptied, so it could undo logouts. {RestoreRule.Remedy}" : null;
+    }
+
+    /// <summary>True if this instance knows that the server lacks writes, whereas an instance that starts might not see that.</summary>
+    /// <param name="nowMs">The time of the <see cref="StoreClock"/>.</param>
+    public bool HasOwnEvidenceAgainst(HostAnswer answer, long nowMs) =>
+        answer.Markers is { IsDoubted: false } tables
+        && (
+            (_trusted is not null && RestoreRule.HasNewEntries(answer, _trusted))
+            || (!tables.IsStampCopied && !HasLastLogout(answer) && !LastLogout!.MayBeSweptAt(nowMs))
+        );
+
+    private bool HasLastLogout(HostAnswer answer) =>
+        LastLogout is null || answer.Holds == LastLogout || answer.Markers?.WereAcceptedAfter(LastLogout) is true;
+
+    /// <summary>Returns why the server cannot take the place of the one in use, or null.</summary>
+    private string? FindObjection(HostAnswer answer)
     {
         if (Current is null || IsCurrent(answer) || answer.Replaces(Current))
         {
@@ -55,16 +93,14 @@ internal sealed class Succession
             return "belongs to another cluster than the last primary, and is read-only. It is used once it takes writes";
         }
 
-        bool hasLogouts = LastLogout is null || answer.Holds == LastLogout;
         bool hasTables = answer.HasTables || !Current.HasTables;
-        return (hasLogouts && hasTables, answer.ReceiptProblem) switch
+        return (HasLastLogout(answer) && hasTables, answer.ReceiptProblem) switch
         {
             (true, _) => null,
             (_, { } problem) => $"is not the last primary, and Holdfast cannot check whether it has all sessions: {problem}",
             _ when !hasTables =>
                 "is not the last primary, and its tables are not complete. It is used when their restore has ended",
-            _ => $"lacks a write of {LastLogout!.WrittenAt.UtcDateTime:u}, so it could undo logouts. If it is a restore that you "
-                + "want to serve, restart all instances of Holdfast. Sessions that were logged out since its backup are then back",
+            _ => $"lacks a write of {LastLogout!.WrittenAt.UtcDateTime:u}, so it could undo logouts. {RestoreRule.Remedy}",
         };
     }
 

@@ -1,5 +1,6 @@
 using Holdfast.Postgres.Connecting;
 using Holdfast.Postgres.Hosts;
+using Holdfast.Postgres.Tables;
 using Holdfast.Postgres.Vacuum;
 using Npgsql;
 using static Holdfast.Postgres.Connecting.Commands;
@@ -11,9 +12,9 @@ namespace Holdfast.Postgres.Requests;
 internal sealed class ReadStatement(VacuumWatch vacuum, Func<long> nowMs)
 {
     /// <summary>Does the work of <see cref="Primary.Guard"/> itself, because a second statement costs the server a fifth more.</summary>
-    /// <remarks>With the time 0, the function returns expired rows too.</remarks>
-    private const string ReadSql = """
-        SELECT *, pg_postmaster_start_time()
+    /// <remarks>With the time 0, the function returns expired rows too. It has locked the table by the time of its first row.</remarks>
+    private const string ReadSql = $"""
+        SELECT *, pg_postmaster_start_time(), CASE place WHEN 0 THEN {Markers.EntriesFileSql} END
         FROM holdfast_read($1, CASE WHEN set_config('lock_timeout', $2, true) IS NOT NULL THEN 0 END)
         """;
 
@@ -47,6 +48,7 @@ internal sealed class ReadStatement(VacuumWatch vacuum, Func<long> nowMs)
         await using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
         await rows.ReadAsync().ConfigureAwait(false); // the first row is that of no key
         Primary.Confirm(rows.GetDateTime(4), target.StartedAt);
+        Primary.ConfirmTable(rows.GetFieldValue<long?>(5), target.EntriesFile);
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             target.Replaced.ThrowIfCancellationRequested();

@@ -31,6 +31,7 @@ internal sealed class Reader(PrimaryLink link, ReadStatement statement, StoreMet
 
         ReadTarget target = new(
             primary.Answer.StartedAt,
+            primary.EntriesFile,
             primary.StatementTimeout,
             primary.IsDirect,
             primary.Answer.IsSerializable,

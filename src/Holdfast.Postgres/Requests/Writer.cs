@@ -36,11 +36,11 @@ internal sealed class Writer(
     /// <summary>Old versions of a receipt stay while a long transaction runs, and each one makes the next update slower.</summary>
     private const int BatchesPerId = 1000;
 
-    /// <summary>Another server than the primary does nothing, and returns no row.</summary>
+    /// <summary>Another server than the primary does nothing, and returns no row. Neither does a table that a restore has just replaced.</summary>
     private const string Sql = $"""
         SELECT holdfast_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17), clock_timestamp(),
-          {DurableCommitSql}
-        WHERE pg_postmaster_start_time() = $18
+          {Markers.EntriesFileSql}, {DurableCommitSql}
+        WHERE pg_postmaster_start_time() = $18 AND coalesce({Markers.EntriesFileSql}, $19) = $19
         """;
 
     /// <summary>While the primary's clock is wrong, a receipt gets the store's time, or it would be swept too early or count as the newest.</summary>
@@ -241,9 +241,10 @@ internal sealed class Writer(
             await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
             if (!await row.ReadAsync().ConfigureAwait(false))
             {
-                throw new IOException(Primary.OtherServer);
+                throw new IOException($"{Primary.OtherServer}, or the table of sessions was just replaced");
             }
 
+            Primary.ConfirmTable(row.GetFieldValue<long?>(2), primary.EntriesFile); // the commit may have waited for the restore's lock
             DateTimeOffset writtenAt = rightTimeMs is { } at ? DateTimeOffset.FromUnixTimeMilliseconds(at) : row.GetDateTime(1);
             answer = (row.GetFieldValue<short[]>(0), new Receipt(batch.Writer, batch.Number, writtenAt));
             await row.NextResultAsync().ConfigureAwait(false); // the answer to COMMIT
@@ -317,6 +318,7 @@ internal sealed class Writer(
             Column(changes, change => change.Version),
             Column(changes, change => change.Entry),
             Value(primary.Answer.StartedAt.UtcDateTime),
+            Value(primary.EntriesFile!.Value),
         ];
     }
 }

@@ -28,10 +28,16 @@ internal sealed record Receipt(long Writer, long Batch, DateTimeOffset WrittenAt
     /// <summary>No batch is in flight for longer.</summary>
     private const long LongestTimeoutMs = TimeSpan.MillisecondsPerHour;
 
+    /// <summary>Holdfast 0.3 removes every receipt that is older than this.</summary>
+    private const long KeptForMs = 2 * TimeSpan.MillisecondsPerHour;
+
     /// <summary>The highest writer that has a period.</summary>
     public const long LastDatedWriter = (Periods << PeriodShift) - 1;
 
     public bool MayBeLogout => Writer >> PrefixShift != HarmlessPrefix;
+
+    /// <summary>True if a server that lacks this receipt may still have its write.</summary>
+    public bool MayBeSweptAt(long nowMs) => nowMs - WrittenAt.ToUnixTimeMilliseconds() > KeptForMs;
 
     /// <param name="id">Random.</param>
     public static long HarmlessWriter(long id) => (HarmlessPrefix << PrefixShift) | (id & ((1L << PrefixShift) - 1));

@@ -60,6 +60,7 @@ internal static class AdminHttp
 
 /// <summary>The JSON format of the requests and answers.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(AcceptRestoreAnswer))]
 [JsonSerializable(typeof(AdminError))]
 [JsonSerializable(typeof(BackupRequest))]
 [JsonSerializable(typeof(ClusterView))]

@@ -1,3 +1,4 @@
+using Holdfast.Engines.Features;
 using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
@@ -18,13 +19,15 @@ internal static partial class SessionsEndpoints
         SessionService service,
         UserWatch users,
         SessionCounter counter,
-        Mover mover
+        Mover mover,
+        IRestoredStorage? restored
     ) =>
         [
             new("GET", CountPath, async context =>
                 await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
             ),
-            new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe())),
+            new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe(), restored)),
+            AcceptRestoreEndpoint.Create(restored, service.Logger),
             WhyEndpoint.Create(service, users),
             EndEndpoint.Create(service, users, mover),
         ];
@@ -56,7 +59,7 @@ internal static partial class SessionsEndpoints
         return failure;
     }
 
-    private static async Task HandleEndAllAsync(HttpContext context, SessionService service, MoveView move)
+    private static async Task HandleEndAllAsync(HttpContext context, SessionService service, MoveView move, IRestoredStorage? restored)
     {
         if (move.IsForwarding)
         {
@@ -79,10 +82,28 @@ internal static partial class SessionsEndpoints
         }
 
         await (
-            await EndAllAsync(service, request) is { } failure
+            (await EmptyRestoredAsync(restored, request) ?? await EndAllAsync(service, request)) is { } failure
                 ? AdminHttp.RefuseAsync(context, failure)
                 : AdminHttp.AnswerAsync(context, request, type)
         );
+    }
+
+    /// <summary>A restored storage takes no flush before an operator has accepted it, and must serve none of its sessions in between.</summary>
+    private static async Task<AdminError?> EmptyRestoredAsync(IRestoredStorage? restored, EndAllRequest request)
+    {
+        if (restored is not { AwaitsChoice: true })
+        {
+            return null;
+        }
+
+        if (request.Database is not null)
+        {
+            return AdminError.BadRequest("The storage was restored with all its databases, so leave out --database. No session was ended.");
+        }
+
+        return await restored.AcceptAsync(endsSessions: true) is { } problem
+            ? StorageFailed($"The restored sessions may be left: {problem}.")
+            : null;
     }
 
     /// <summary>Includes those that a lowered <c>redis.databases</c> hides, or their sessions would come back with a higher one.</summary>

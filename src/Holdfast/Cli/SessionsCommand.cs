@@ -17,6 +17,7 @@ internal static class SessionsCommand
             ExpireUnlistedCommand.Create(terminal),
             EndCommand.Create(terminal),
             EndAll(terminal),
+            AcceptRestoreCommand.Create(terminal),
         };
 
     private static Command Count(Terminal terminal)

@@ -1,5 +1,7 @@
 using Holdfast.Postgres;
+using Holdfast.Postgres.Hosts;
 using Holdfast.Sessions;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static Holdfast.Sessions.Contract.EntryCalls;
 
@@ -21,7 +23,7 @@ public sealed class RestoreTests : IAsyncLifetime
         _server = await RealPostgres.StartPrimaryAsync();
         _store = await Stores.OpenAsync(Url);
         await _store.Commit(Put(Key("alice"), "in"));
-        await Eventually.TrueAsync(() => _store.Hosts.PrimaryAnswer?.Markers?.AnchorXid is not null, "the anchor");
+        await Eventually.TrueAsync(() => _store.Hosts.PrimaryAnswer?.Markers?.StampXid is not null, "the stamp");
         _traffic = Task.Run(async () =>
         {
             while (!_end.IsCancellationRequested)
@@ -50,7 +52,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Traits = [TestRun.Trait, TestRun.Long]
     )]
     [InlineData("--data-only --table=holdfast_entries", "TRUNCATE holdfast_entries", Traits = [TestRun.Trait, TestRun.Long])]
-    public async Task A_restore_under_traffic_is_reported(string dumpOptions, string emptying)
+    public async Task A_restore_under_traffic_is_served_by_no_instance_until_it_is_accepted(string dumpOptions, string emptying)
     {
         await _server.RunAsync("pg_dump", [.. dumpOptions.Split(' '), "-f", "dump.sql", Url]);
         await _store.Commit(new Change(ChangeKind.Delete, Key("alice")));
@@ -59,9 +61,19 @@ public sealed class RestoreTests : IAsyncLifetime
         const string Lock = "LOCK holdfast_receipts, holdfast_entries";
         await _server.RunAsync("psql", "-v", "ON_ERROR_STOP=1", "-1", "-c", Lock, "-c", emptying, "-f", "dump.sql", Url);
 
-        Assert.Equal("in", await _store.Text(Key("alice")));
-        await Eventually.TrueAsync(() => _store.Hosts.Loss is not null, "the warning");
-        Assert.Contains("may be back", _store.Hosts.Loss, StringComparison.Ordinal);
+        Task<string?> read = _store.Text(Key("alice"));
+        await Eventually.TrueAsync(() => _store.Hosts.FindBehind()?.Answer.Markers is { IsDoubted: true }, "a stored doubt");
+        await using PostgresSessionStore started = new(
+            new() { Url = Url, Timeout = Eventually.Limit },
+            TimeProvider.System,
+            NullLogger.Instance
+        );
+        await Eventually.TrueAsync(() => started.Hosts.Read()[0].State == HostState.Behind, "the refusal of a new instance");
+        Assert.False(read.IsCompleted);
+
+        Assert.Null(await started.Restored.AcceptAsync(endsSessions: false));
+
+        Assert.Equal(("in", "in"), (await read, await started.Text(Key("alice"))));
     }
 
     [Fact]
@@ -77,5 +89,6 @@ public sealed class RestoreTests : IAsyncLifetime
             "the restarted server"
         );
         Assert.Null(_store.Hosts.Loss);
+        Assert.Equal("in", await _store.Text(Key("alice")));
     }
 }

@@ -46,13 +46,13 @@ public sealed class SuccessionTests
     }
 
     [Theory]
-    [InlineData(100, 1)]
-    [InlineData(200, 1)]
-    public void The_advice_for_the_only_primary_is_not_to_stop_it(long cluster, long timeline)
+    [InlineData(100, 1, "restart all instances")]
+    [InlineData(200, 1, "holdfast sessions accept-restore")]
+    public void The_advice_for_the_only_primary_is_not_to_stop_it(long cluster, long timeline, string advice)
     {
         Answer(Server(2, cluster, timeline));
 
-        Assert.Contains("restart all instances", _election.FindObstacle(_now), StringComparison.Ordinal);
+        Assert.Contains(advice, _election.FindObstacle(_now), StringComparison.Ordinal);
         Assert.DoesNotContain("stop", _election.FindObstacle(_now), StringComparison.OrdinalIgnoreCase);
     }
 

@@ -1,0 +1,56 @@
+using Holdfast.Acceptance.Move;
+using Xunit;
+
+namespace Holdfast.Acceptance.Postgres;
+
+/// <summary>The operator runs <c>pg_restore --clean</c> as the manual says, and then chooses with the real program.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
+public sealed class RestoreChoiceTests
+{
+    [Theory]
+    [InlineData(true, "sessions end-all --yes", 0)]
+    [InlineData(false, "sessions accept-restore", 2)]
+    public async Task Nothing_is_served_before_the_choice(bool isRunning, string choice, int sessions)
+    {
+        await using var server = await RealPostgres.StartPrimaryAsync();
+        var url = RealPostgres.UrlOf(server.Address);
+        await using (var first = await HoldfastProcess.StartOnPostgresAsync(url))
+        {
+            await first.Redis!.AskAsync("MSET alice in bob in");
+            await server.WaitUntilAsync("SELECT EXISTS (SELECT FROM holdfast_receipts WHERE outcomes = '{}')");
+            await server.RunAsync("pg_dump", "--format=custom", "-f", "dump", url);
+            Assert.Equal(1, await first.Redis!.AskNumberAsync("DEL alice"));
+            if (isRunning)
+            {
+                await server.RunAsync("pg_restore", "--clean", "-d", url, "dump");
+                await UntilBehindAsync(first);
+            }
+        }
+
+        if (!isRunning)
+        {
+            await server.RunAsync("pg_restore", "--clean", "-d", url, "dump");
+        }
+
+        await using var holdfast = await HoldfastProcess.StartUnreadyOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout);
+        await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        var read = client.AskAsync("EXISTS", "alice", "bob");
+        await UntilBehindAsync(holdfast);
+        Assert.Contains("leave out --database", (await holdfast.RunAsync("sessions", "end-all", "--yes", "--database", "0")).Output);
+        Assert.False(read.IsCompleted);
+
+        var (exitCode, output) = await holdfast.RunAsync(choice.Split(' '));
+
+        Assert.True(exitCode == 0, output);
+        Assert.Equal($":{sessions}\r\n", await read);
+        Assert.Contains("nothing to accept", (await holdfast.RunAsync("sessions", "accept-restore")).Output);
+        await using var later = await HoldfastProcess.StartOnPostgresAsync(url);
+        Assert.Equal(sessions, await later.Redis!.AskNumberAsync("EXISTS alice bob"));
+    }
+
+    private static Task UntilBehindAsync(HoldfastProcess holdfast) =>
+        Eventually.TrueAsync(
+            async () => (await holdfast.RunAsync("status")).Output.Contains("accept-restore", StringComparison.Ordinal),
+            "the remedy"
+        );
+}
