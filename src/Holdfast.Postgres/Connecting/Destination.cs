@@ -82,6 +82,13 @@ internal sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnec
             TargetSessionAttributes = null,
             GssEncryptionMode = GssEncryptionMode.Disable,
         };
+
+        // Npgsql would ignore the authority in these modes, and would also accept a server without TLS. A Unix socket has no TLS.
+        if (own is { RootCertificate: not null, SslMode: SslMode.Prefer or SslMode.Allow } && !host.IsSocket)
+        {
+            own.SslMode = SslMode.VerifyFull;
+        }
+
         own.Password = password ?? own.Password;
         own.ApplicationName ??= "holdfast";
         own.Timeout = settings.ShouldSerialize("Timeout") ? own.Timeout : ConnectSeconds;

@@ -5,6 +5,8 @@ namespace Holdfast.Postgres.Connecting;
 /// <param name="Name">A host name, an IP address, or the folder of a Unix socket.</param>
 internal sealed record HostAddress(string Name, int Port)
 {
+    public bool IsSocket => Path.IsPathRooted(Name) || Name.StartsWith('@');
+
     /// <summary>Reads <c>name</c>, <c>name:port</c>, <c>[::1]:port</c> or <c>::1</c>.</summary>
     /// <exception cref="FormatException">The message quotes nothing, because a misplaced password can end up here.</exception>
     public static HostAddress Parse(string text, int defaultPort)

@@ -111,7 +111,7 @@ internal static class LibpqParameters
         {
             (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
         }
-        else if (added.Contains("sslrootcert") && settings.SslMode == SslMode.Require)
+        else if (settings is { RootCertificate: not null, SslMode: SslMode.Require })
         {
             settings.SslMode = SslMode.VerifyCA;
         }

@@ -42,7 +42,7 @@ internal sealed class Server(
     /// <summary>The name stands for its first address, because a password file knows the host by its name. Each further address needs its own line there.</summary>
     private async Task<string[]> ListTargetsAsync(CancellationToken cancellationToken)
     {
-        if (Path.IsPathRooted(address.Name) || address.Name.StartsWith('@') || IPAddress.TryParse(address.Name, out _))
+        if (address.IsSocket || IPAddress.TryParse(address.Name, out _))
         {
             return [address.Name];
         }

@@ -35,6 +35,22 @@ public sealed class ClientCertificateTests
         Assert.Equal("/CN=second intermediate", await server.AskAsync("SELECT min(issuer_dn) FROM pg_stat_ssl"));
     }
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task Without_sslmode_a_named_authority_refuses_the_certificate_of_another_host()
+    {
+        await using RealPostgres server = await RealPostgres.StartPrimaryAsync();
+        using TemporaryFolder folder = ServerUser.CreateFolder();
+        await ReplaceCertificatesAsync(server, folder, "first");
+
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartUnreadyOnPostgresAsync(
+            $"{RealPostgres.UrlOf(server.Address)}?sslrootcert={folder.Combine("server.crt")}"
+        );
+
+        await Eventually.TrueAsync(() => holdfast.Output.Contains("must name the host", StringComparison.Ordinal), "the remedy");
+        Assert.Equal("True", await server.AskAsync("SELECT to_regclass('holdfast_entries') IS NULL"));
+    }
+
     private async Task ReplaceCertificatesAsync(RealPostgres server, TemporaryFolder folder, string name)
     {
         using X509Certificate2 root = Issue($"{name} root", issuer: null, isAuthority: true);

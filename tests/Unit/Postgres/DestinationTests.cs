@@ -28,6 +28,18 @@ public sealed class DestinationTests
     public void Sslmode_means_what_it_means_to_libpq(string parameters, SslMode mode) =>
         Assert.Equal(mode, SettingsOf($"postgres://db/d?{parameters}").SslMode);
 
+    [Theory]
+    [InlineData("postgres://db/d?sslrootcert=ca.pem", SslMode.VerifyFull)]
+    [InlineData("postgres://db/d?sslrootcert=ca.pem&sslmode=prefer", SslMode.VerifyFull)]
+    [InlineData("postgres://db/d?sslrootcert=ca.pem&sslmode=allow", SslMode.VerifyFull)]
+    [InlineData("postgres://db/d?sslrootcert=ca.pem&sslmode=verify-ca", SslMode.VerifyCA)]
+    [InlineData("postgres://db/d?sslrootcert=ca.pem&sslmode=disable", SslMode.Disable)]
+    [InlineData("postgres:///d?host=/run/postgresql&sslrootcert=ca.pem", SslMode.Prefer)]
+    [InlineData("Host=db;Root Certificate=ca.pem", SslMode.VerifyFull)]
+    [InlineData("Host=db;Root Certificate=ca.pem;SSL Mode=Require", SslMode.VerifyCA)]
+    public void A_named_authority_is_checked_wherever_there_is_TLS(string text, SslMode mode) =>
+        Assert.Equal(mode, SettingsOf(text).SslMode);
+
     [Fact]
     public void A_password_is_decoded_and_the_setting_replaces_it()
     {
