@@ -115,8 +115,8 @@ internal static class PrimaryStatus
         if (refusal == Primary.OtherServer)
         {
             yield return new(
-                $"The name of {primary.Address} leads to another server now, but the old one still takes writes, so this instance "
-                    + "stays there. An instance that starts uses the other one, and misses logouts. Stop the wrong server, or make it read-only and end its connections.",
+                $"The name of {primary.Address} leads to a server that is read-only or has an older timeline, so this instance keeps its open "
+                    + "connections. An instance that starts uses that server, and misses logouts. Point the name at the right one.",
                 LosesWrites: true
             );
         }

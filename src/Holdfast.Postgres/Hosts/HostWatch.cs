@@ -219,7 +219,17 @@ internal sealed class HostWatch : IAsyncDisposable
                     .AskDetailsAsync(connection, role, (long)clockMs, null)
                     .ConfigureAwait(false);
                 Update(election => election.Saw(other, Now));
-                _servers[host].TryAnotherAddress();
+
+                // Instances that start use that server, so logouts here would be lost on them. The succession judges it instead.
+                if (other is { IsStandby: false, IsReadOnly: false } && PrimaryAnswer?.Replaces(other) is not true)
+                {
+                    _pollers[host].Reconnect();
+                }
+                else
+                {
+                    _servers[host].TryAnotherAddress();
+                }
+
                 throw new IOException(other.IsStandby ? "the name leads to a standby" : Primary.OtherServer);
             }
 

@@ -133,26 +133,37 @@ public sealed class OneNameTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait(TestRun.Trait, TestRun.Long)]
-    public async Task While_the_old_server_takes_writes_all_connections_stay_with_it()
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task The_instances_follow_the_name_to_a_complete_copy_although_the_old_server_takes_writes()
     {
         await using RealPostgres other = await _first.CopyByDumpAsync();
+        DateTimeOffset old = _writer.Hosts.LastPrimary.Answer!.StartedAt;
+
         _name.MoveTo(other.Port);
 
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                StoreStatus[] results = await Task.WhenAll(
-                    Enumerable.Range(0, 200).Select(user => _writer.Commit(Put(Key($"{user}"), "v"))).Append(LogOutAsync("alice"))
-                );
-                Assert.All(results, result => Assert.Equal(StoreStatus.Ok, result));
-                return _writer.Hosts.Refusal == Primary.OtherServer;
-            },
-            "a further connection"
-        );
+        await Eventually.TrueAsync(() => HasLeft(_writer) && HasLeft(_reader), "the new server");
+        Assert.Equal(StoreStatus.Ok, await LogOutAsync("alice"));
+        await ReadOnEachConnectionAsync("alice", null);
+        Assert.Equal("1", await other.AskAsync("SELECT count(*) FROM holdfast_entries"));
+        Assert.Equal("2", await _first.AskAsync("SELECT count(*) FROM holdfast_entries"));
 
-        Assert.Equal("2", await other.AskAsync("SELECT count(*) FROM holdfast_entries"));
-        Assert.Equal("201", await _first.AskAsync("SELECT count(*) FROM holdfast_entries"));
+        bool HasLeft(PostgresSessionStore instance) => instance.Hosts.PrimaryAnswer is { } answer && answer.StartedAt != old;
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task If_the_name_leads_to_a_copy_that_lacks_a_logout_neither_server_is_used()
+    {
+        await using RealPostgres other = await _first.CopyByDumpAsync();
+        await LogOutAsync("alice");
+        await Eventually.TrueAsync(() => _reader.Hosts.LastLogout == _writer.Hosts.LastLogout, "the news of the logout");
+
+        _name.MoveTo(other.Port);
+
+        await UntilBothSeeAsync(HostState.Behind);
+        Task<string?> read = _reader.Text(Key("bob"));
+        Assert.Null(await _writer.Restored.AcceptAsync(endsSessions: true));
+        Assert.Null(await read);
     }
 
     [Fact]
