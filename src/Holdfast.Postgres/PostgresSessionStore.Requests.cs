@@ -20,9 +20,9 @@ public sealed partial class PostgresSessionStore
             return select(Snapshot.Failed(WriteResult.Unavailable(obstacle)));
         }
 
-        if (StandbyReads is not null)
+        if (StandbyReads is { } standbys)
         {
-            await StandbyReads.HedgeAsync(read, cancellationToken).ConfigureAwait(false);
+            await standbys.HedgeAsync(read, cancellationToken).ConfigureAwait(false);
         }
 
         await WaitAsync(read.Task, read.Waiting, cancellationToken);

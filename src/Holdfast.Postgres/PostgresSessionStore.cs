@@ -31,6 +31,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
     private readonly StandbyCounter _standbys;
+    private readonly StandbyReads? _standbyReads;
     private readonly Opening _opening;
     private readonly WriteHealth _writeHealth;
     private readonly Gatherer<Read, Snapshot> _reads;
@@ -75,7 +76,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger,
-            options.ReadsStandbys,
+            options.ReadsStandbys is true,
             hasPatroni: options.PatroniPort != 0
         );
         Restored = new RestoredTables(Hosts, time);
@@ -110,7 +111,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         ReadStatement statement = new(Vacuum, () => NowMs);
-        StandbyReads = options.ReadsStandbys
+        _standbyReads = options.ReadsStandbys ?? options.PatroniPort != 0
             ? new(Hosts, servers, statement, CreateProbeRead, metrics, options.Timeout, time)
             : null;
         _reads = new(
@@ -149,7 +150,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         {
             ClockErrorMs = () => Hosts.Clock.ErrorMs,
             ExpiredKeys = () => _metrics.ExpiredKeys,
-            HasReadStandbySince = timeMs => StandbyReads?.HasAnsweredSince(timeMs) is true,
+            HasReadStandbySince = timeMs => _standbyReads?.HasAnsweredSince(timeMs) is true,
             LacksPrimary = () => !Hosts.HasPrimary,
             MayLackOneMachine = () => Hosts.Read().Count(host => host.Answer is null) <= 1,
         };
@@ -179,8 +180,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
 
     internal Sweeper Sweeper { get; }
 
-    /// <summary>Null if they are off.</summary>
-    internal StandbyReads? StandbyReads { get; }
+    /// <summary>Null while they are off.</summary>
+    internal StandbyReads? StandbyReads => Hosts.ReadsStandbys ? _standbyReads : null;
 
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
@@ -280,7 +281,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         Task draining = Task.WhenAll(_reads.CloseAsync(), _commits.CloseAsync(), _standbys.CloseAsync());
         await draining.WaitAsync(_options.Timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Hosts.DisposeAsync().ConfigureAwait(false);
-        await Task.WhenAll(draining, _background, StandbyReads?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await Task.WhenAll(draining, _background, _standbyReads?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         await _chores.DisposeAsync().ConfigureAwait(false);
         _metrics.Dispose();
     }

@@ -39,8 +39,8 @@ public sealed class PostgresStoreOptions
     /// <summary><c>sessions.renewal_slack</c>.</summary>
     internal TimeSpan RenewalSlack { get; set; }
 
-    /// <summary><c>postgres.standby_reads</c>.</summary>
-    internal bool ReadsStandbys { get; set; }
+    /// <summary><c>postgres.standby_reads</c>. With null, they are on while Patroni reports its strict synchronous mode.</summary>
+    internal bool? ReadsStandbys { get; set; }
 
     /// <summary><c>postgres.patroni_port</c>; 0 for none.</summary>
     internal int PatroniPort { get; set; }

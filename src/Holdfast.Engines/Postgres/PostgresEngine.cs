@@ -63,7 +63,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, dataFolder: null);
         var questions = CreateFailoverQuestions();
         _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
-        _failover = questions is null ? null : new(questions, _store.Hosts.Read, time);
+        _failover = questions is null ? null : new(questions, _store.Hosts.Read, FollowStrictMode, time);
         FailoverWatch.Export(_failover, meters.Create(StoreMetrics.MeterName));
         return _store;
     }
@@ -137,6 +137,9 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
                 .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),
         ];
     }
+
+    private void FollowStrictMode(bool isStrict) =>
+        Store.Hosts.ReadsStandbys = options.ReadsStandbys ?? (isStrict && Store.Hosts.Read().Count > 1);
 
     private FailoverQuestions? CreateFailoverQuestions() =>
         options.PatroniPort == 0

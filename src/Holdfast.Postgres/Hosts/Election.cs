@@ -54,7 +54,10 @@ internal sealed class Election(IReadOnlyList<HostAddress> addresses, bool needsM
 
     public bool HasPrimary => _hosts[LastPrimary].State == HostState.Primary && !IsIsolated;
 
-    private bool NeedsFollowers => needsMajority && _hosts.Length > 2;
+    /// <summary>A change takes effect with the next answer of a host.</summary>
+    public bool NeedsMajority { get; set; } = needsMajority;
+
+    private bool NeedsFollowers => NeedsMajority && _hosts.Length > 2;
 
     /// <summary>This instance may be cut off together with the primary. It would then not see the promotion of another host.</summary>
     private bool IsIsolated => !IsFollowedByMost(knownSince: TimeSpan.MinValue);

@@ -43,7 +43,7 @@ internal sealed class HostWatch : IAsyncDisposable
         Clocks = new ClockWatch(_servers.Length, () => Now, time, logger);
         _pollers =
         [
-            .. _servers.Select((server, host) => new HostPoller(host, server, new Probe(readsStandbys, hasPatroni), this, time)),
+            .. _servers.Select((server, host) => new HostPoller(host, server, new Probe(() => ReadsStandbys, hasPatroni), this, time)),
         ];
         _watching = Task.WhenAll(_pollers.Select(poller => Task.Run(poller.RunAsync)));
     }
@@ -59,6 +59,13 @@ internal sealed class HostWatch : IAsyncDisposable
     public long NowMs => Clock.NowMs(Now);
 
     public CancellationToken Stopping => _stopping.Token;
+
+    /// <summary>Whether standby reads are on. Reads ask for this without the lock.</summary>
+    public bool ReadsStandbys
+    {
+        get => _election.NeedsMajority;
+        set => Update(election => election.NeedsMajority = value);
+    }
 
     /// <summary>How often a primary was replaced while this instance watched.</summary>
     public long Promotions => Volatile.Read(ref _promotions);

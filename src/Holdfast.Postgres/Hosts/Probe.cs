@@ -8,7 +8,7 @@ namespace Holdfast.Postgres.Hosts;
 /// <summary>The questions to a host. Only the first must be answered, because providers refuse some of the others. One call at a time.</summary>
 /// <param name="readsStandbys">Whether to ask what only standby reads need, which takes the role <c>pg_monitor</c>.</param>
 /// <param name="hasPatroni">Whether to ask who has set the synchronous standbys, which takes that role too.</param>
-internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
+internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = false)
 {
     private const string RoleSql = $"""
         SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only') = 'on',
@@ -67,6 +67,8 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
     private readonly Dictionary<string, int> _skips = [];
     private DateTimeOffset _startedAt;
 
+    private bool ReadsStandbys => readsStandbys?.Invoke() is true;
+
     /// <summary>Asks only who the server is. A primary has <see cref="HostAnswer.NoTimeline"/> in the answer.</summary>
     /// <returns>Also the time on the host's clock, and the id of the process that has answered.</returns>
     public static async Task<(HostAnswer Answer, double ClockMs, int Backend)> AskRoleAsync(NpgsqlConnection connection)
@@ -98,7 +100,7 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
         role = role with
         {
             Cluster = await AskAsync(connection, ClusterSql, row => row.GetFieldValue<long?>(0)).ConfigureAwait(false),
-            ConfiguredName = readsStandbys
+            ConfiguredName = ReadsStandbys
                 ? await AskAsync(connection, NameSql, row => row.GetString(0)).ConfigureAwait(false)
                 : null,
             HasPinnedStandbys =
@@ -124,7 +126,7 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
             {
                 CommitsWait = await AskAsync(connection, CommitsWaitSql, row => row.GetBoolean(0)).ConfigureAwait(false),
                 WaitsForReplay =
-                    readsStandbys
+                    ReadsStandbys
                     && copies.CommitLevel == "remote_apply"
                     && await AskAsync(connection, CommitLevelIsGlobalSql, row => row.GetBoolean(0)).ConfigureAwait(false),
             },
@@ -165,7 +167,7 @@ internal sealed class Probe(bool readsStandbys = false, bool hasPatroni = false)
             Replication = standby.Replication with { Upstream = upstream },
             StreamedTimeline = streamed,
             NewestTimeline =
-                readsStandbys && streamed is null
+                ReadsStandbys && streamed is null
                     ? await AskAsync(connection, StandbyTimelines.NewestSql, row => row.GetFieldValue<long?>(0))
                         .ConfigureAwait(false)
                     : null,

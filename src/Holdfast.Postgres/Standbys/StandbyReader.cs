@@ -18,6 +18,7 @@ internal sealed class StandbyReader(HostWatch hosts, StandbyWatch watch, StoreMe
     {
         while (
             !hosts.Stopping.IsCancellationRequested
+            && hosts.ReadsStandbys
             && watch.FindObstacle() is null
             && batch.FindAll(read => !read.Task.IsCompleted) is [_, ..] waiting
         )

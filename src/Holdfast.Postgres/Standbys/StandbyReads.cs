@@ -37,7 +37,7 @@ internal sealed class StandbyReads
         _reader = new(hosts, _watch, metrics, time);
         _queue = new(Enumerable.Repeat(_reader, StandbyLink.Connections), completesInline: false, time);
         _watching = _watch.RunAsync();
-        metrics.WatchStandbyReads(() => FindProblem() is null);
+        metrics.WatchStandbyReads(() => !hosts.ReadsStandbys || FindProblem() is null);
     }
 
     /// <inheritdoc cref="StandbyWatch.MayAnswer"/>

@@ -59,8 +59,9 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
     {
         while (!hosts.Stopping.IsCancellationRequested)
         {
-            using (CancellationTokenSource late = new(s_readTime, time))
+            if (hosts.ReadsStandbys)
             {
+                using CancellationTokenSource late = new(s_readTime, time);
                 _last = new(hosts.Read(), await RehearseAsync(late.Token).ConfigureAwait(false));
                 await late.CancelAsync().ConfigureAwait(false); // a question may still wait for a connection to the primary
             }

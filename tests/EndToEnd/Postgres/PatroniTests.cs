@@ -1,3 +1,4 @@
+using Holdfast.Acceptance.Move;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;
@@ -18,13 +19,7 @@ public sealed class PatroniTests : IDisposable
     [InlineData("kill")]
     public async Task A_change_of_the_primary_loses_nothing(string cause)
     {
-        ForeignProgram.SkipUnlessInstalled(Patroni, Etcd);
-        StartEtcd();
-        Member first = StartMember("first");
-        await RealPostgres.WaitUntilAsync(first.Port, "SELECT true", "postgres");
-        await RealPostgres.CreateUserAsync(first.Port);
-        Member second = StartMember("second");
-        await WaitUntilSynchronousAsync(second);
+        (Member first, Member second) = await StartClusterAsync();
         await using Site site = await Site.StartAsync(first.Address, second.Address);
         await site.Users.RunForAsync(8);
 
@@ -40,6 +35,40 @@ public sealed class PatroniTests : IDisposable
         await site.WaitForAsync(second.Address, "Primary");
         await site.Users.RunForAsync(15);
         await site.Users.JudgeAsync();
+    }
+
+    [Fact]
+    public async Task Standby_reads_are_on_exactly_while_Patroni_reports_its_strict_mode()
+    {
+        (Member first, Member second) = await StartClusterAsync();
+        await RealPostgres.AskAsync(first.Port, "GRANT pg_monitor TO holdfast");
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            RealPostgres.UrlOf(first.Address, second.Address),
+            ("HOLDFAST__POSTGRES__PATRONI_PORT", $"{first.Api.Port}")
+        );
+        Assert.DoesNotContain("Standby reads", await ReadStatusAsync(), StringComparison.Ordinal);
+
+        await SetStrictAsync("true");
+        await Eventually.TrueAsync(
+            async () => (await ReadStatusAsync()).Contains("Standby reads are ready", StringComparison.Ordinal),
+            "standby reads"
+        );
+
+        await SetStrictAsync("false");
+        await Eventually.TrueAsync(
+            async () => !(await ReadStatusAsync()).Contains("Standby reads", StringComparison.Ordinal),
+            "the end of standby reads"
+        );
+
+        async Task<string> ReadStatusAsync() => (await holdfast.RunAsync("status", "--json")).Output;
+
+        async Task SetStrictAsync(string value)
+        {
+            using HttpClient http = new();
+            using StringContent change = new($$"""{"synchronous_mode_strict": {{value}} }""");
+            using HttpResponseMessage answer = await http.PatchAsync(new Uri(first.Api, "config"), change);
+            answer.EnsureSuccessStatusCode();
+        }
     }
 
     public void Dispose()
@@ -82,6 +111,18 @@ public sealed class PatroniTests : IDisposable
         using StringContent order = new($$"""{"leader": "{{from.Name}}", "candidate": "{{to.Name}}"}""");
         using HttpResponseMessage answer = await http.PostAsync(new Uri(from.Api, "switchover"), order);
         Assert.True(answer.StatusCode != System.Net.HttpStatusCode.PreconditionFailed, await answer.Content.ReadAsStringAsync());
+    }
+
+    private async Task<(Member First, Member Second)> StartClusterAsync()
+    {
+        ForeignProgram.SkipUnlessInstalled(Patroni, Etcd);
+        StartEtcd();
+        Member first = StartMember("first");
+        await RealPostgres.WaitUntilAsync(first.Port, "SELECT true", "postgres");
+        await RealPostgres.CreateUserAsync(first.Port);
+        Member second = StartMember("second");
+        await WaitUntilSynchronousAsync(second);
+        return (first, second);
     }
 
     private void Kill(Member member)

@@ -12,9 +12,6 @@ internal sealed class FailoverQuestions : IDisposable
 
     private const int MaxAnswerBytes = 4 << 20;
 
-    /// <summary>Patroni's default of <c>maximum_lag_on_failover</c>.</summary>
-    private const long DefaultLagLimit = 1 << 20;
-
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(4);
 
     private readonly HttpClient _client;
@@ -66,13 +63,10 @@ internal sealed class FailoverQuestions : IDisposable
         );
 
     /// <summary>Returns null without an answer.</summary>
-    public Task<long?> AskLagLimitAsync(string host, CancellationToken closing) =>
-        AskAsync<long?>(
+    public Task<PatroniSettings?> AskSettingsAsync(string host, CancellationToken closing) =>
+        AskAsync<PatroniSettings?>(
             new UriBuilder(_scheme, host, _patroniPort, "config"),
-            text =>
-                JsonElement.Parse(text).TryGetProperty("maximum_lag_on_failover", out var limit)
-                    ? limit.GetInt64()
-                    : DefaultLagLimit,
+            text => PatroniSettings.Parse(JsonElement.Parse(text)),
             _ => null,
             closing
         );

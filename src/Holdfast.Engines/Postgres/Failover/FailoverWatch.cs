@@ -10,6 +10,7 @@ internal sealed class FailoverWatch : IAsyncDisposable
 
     private readonly FailoverQuestions _questions;
     private readonly Func<IReadOnlyList<HostReport>> _readHosts;
+    private readonly Action<bool> _noteStrictMode;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _watching;
@@ -20,9 +21,10 @@ internal sealed class FailoverWatch : IAsyncDisposable
     private volatile FailoverObstacle? _obstacle = new("patroni", "Patroni has not answered yet", "Ask again in a moment");
 
     /// <param name="questions">This takes them over.</param>
-    public FailoverWatch(FailoverQuestions questions, Func<IReadOnlyList<HostReport>> readHosts, TimeProvider time)
+    /// <param name="noteStrictMode">Gets <see cref="PatroniSettings.IsStrict"/> whenever the leader tells it. So the last value holds through a failover.</param>
+    public FailoverWatch(FailoverQuestions questions, Func<IReadOnlyList<HostReport>> readHosts, Action<bool> noteStrictMode, TimeProvider time)
     {
-        (_questions, _readHosts, _time) = (questions, readHosts, time);
+        (_questions, _readHosts, _noteStrictMode, _time) = (questions, readHosts, noteStrictMode, time);
         _watching = Task.Run(WatchAsync);
     }
 
@@ -64,13 +66,19 @@ internal sealed class FailoverWatch : IAsyncDisposable
         var hosts = _readHosts();
         var etcd = _questions.AskEtcdAsync(closing);
         var members = await Task.WhenAll(hosts.Select(host => _questions.AskPatroniAsync(host.Address.Name, closing)));
+        var settings = members.FirstOrDefault(one => one.IsLeader) is { } leader
+            ? await _questions.AskSettingsAsync(leader.Host, closing)
+            : null;
+        if (settings is not null)
+        {
+            _noteStrictMode(settings.IsStrict);
+        }
+
         return new([.. members.Select(WithIdleTime)], await etcd)
         {
             PinnedHosts = [.. hosts.Where(host => host.Answer is { HasPinnedStandbys: true }).Select(host => host.Address.Name)],
             FreeBytes = FailoverQuestions.ReadFreeBytes(),
-            MaxLagBytes = members.FirstOrDefault(one => one.IsLeader) is { } leader
-                ? await _questions.AskLagLimitAsync(leader.Host, closing)
-                : null,
+            MaxLagBytes = settings?.MaxLagBytes,
         };
     }
 
