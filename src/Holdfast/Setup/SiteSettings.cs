@@ -17,7 +17,6 @@ internal static class SiteSettings
         "service_name",
         "base_uri",
         "limits.max_connections_per_client",
-        "sessions.renewal_slack",
     ];
 
     /// <summary>The operator's lines come first, so an error has the line of their file.</summary>

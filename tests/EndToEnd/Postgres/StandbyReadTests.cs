@@ -114,6 +114,34 @@ public sealed class StandbyReadTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Without_slack_a_renewal_waits_for_the_primary_while_its_session_is_still_read()
+    {
+        await using var holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            RealPostgres.UrlOf(_routes.Select(route => route.Address)),
+            ("HOLDFAST__POSTGRES__STANDBY_READS", "true")
+        );
+        await using var proxy = await ProxyProcess.StartAsync([holdfast.Redis!]);
+        await using var client = await RedisSocket.ConnectAsync(proxy.Redis);
+        await client.AskAsync("SETEX", "user", "36000", "in");
+        await UntilStatusAsync("Standby reads are ready");
+        _routes[0].Cut();
+
+        var renewal = client.AskAsync("EXPIRE", "user", "36000");
+        await UntilStatusAsync("wait for the storage");
+
+        Assert.Equal(Moves.Bulk("in"), await proxy.Redis.AskAsync("GET user"));
+        Assert.False(renewal.IsCompleted);
+        _routes[0].Heal();
+        Assert.Equal(":1\r\n", await renewal);
+
+        Task UntilStatusAsync(string text) =>
+            Eventually.TrueAsync(
+                async () => (await holdfast.RunAsync("status")).Output.Contains(text, StringComparison.Ordinal),
+                text
+            );
+    }
+
+    [Fact]
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task Each_read_shows_the_last_login_or_logout_through_random_faults_and_promotions()
     {

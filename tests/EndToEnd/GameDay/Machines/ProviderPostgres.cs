@@ -16,7 +16,7 @@ internal sealed class ProviderPostgres : IStorage
         _primary = await RealPostgres.StartPrimaryAsync();
         _standby = await _primary.AddSynchronousStandbyAsync();
         _name = new(_primary.Port);
-        return [.. Enumerable.Repeat($"postgres.url: '{RealPostgres.UrlOf(_name.Address)}'\nsessions.renewal_slack: 2m", 2)];
+        return [.. Enumerable.Repeat($"postgres.url: '{RealPostgres.UrlOf(_name.Address)}'", 2)];
     }
 
     /// <summary>The old primary stays silent.</summary>

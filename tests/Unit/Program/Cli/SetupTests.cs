@@ -111,6 +111,15 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
+    public void The_shipped_settings_let_no_session_expire_late()
+    {
+        Write();
+
+        var loaded = ConfigurationLoader.Load(_folder.Combine("a/holdfast.yaml"), [], needsSecrets: false, false);
+        Assert.Equal(TimeSpan.Zero, loaded.Options.Storage.Postgres.RenewalSlack);
+    }
+
+    [Fact]
     public void A_wrong_setting_is_named_with_its_line_and_reaches_no_machine()
     {
         var before = Write()[_folder.Combine("a/holdfast.yaml")];

@@ -18,7 +18,6 @@ redis.password_file: /run/credentials/holdfast.service/redis-password
 limits.max_connections_per_client: 16384
 
 listing.key_file: /run/credentials/holdfast.service/listing-key
-sessions.renewal_slack: 2m
 {{if move-password}}move.password_file: /run/credentials/holdfast.service/move-password
 {{if move-ca}}move.tls.ca: /etc/holdfast/move-ca.pem
 
