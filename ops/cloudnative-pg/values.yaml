@@ -4,8 +4,6 @@ replicas: 3
 settings:
   postgres:
     url: postgres://holdfast@sessions-db-rw/sessions?sslmode=verify-full&sslrootcert=/etc/holdfast/postgres-ca.pem
-  sessions:
-    renewal_slack: 2m
 secrets:
   access:
     file: holdfast/access
