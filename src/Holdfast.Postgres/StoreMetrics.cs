@@ -30,7 +30,7 @@ internal sealed class StoreMetrics : IDisposable
         meter.CreateObservableGauge(
             "holdfast_postgres_standby_reads_unready",
             () => _areStandbyReadsReady?.Invoke() is false ? 1 : 0,
-            description: "1 if postgres.standby_reads is on, but no standby could answer reads if the primary failed now"
+            description: "1 if standby reads are on, but no standby could answer reads if the primary failed now"
         );
         meter.CreateObservableCounter(
             "holdfast_postgres_promotions",
