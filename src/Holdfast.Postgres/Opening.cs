@@ -67,7 +67,9 @@ internal sealed class Opening(HostWatch hosts, Chores chores, TimeSpan patience,
     }
 
     /// <summary>Returns why no request can be sent now, or null.</summary>
-    public string? FindObstacle() => hosts.FindObstacle() ?? (_isDone ? null : _problem ?? hosts.PrimaryAnswer?.ReceiptProblem ?? "the tables are being checked");
+    public string? FindObstacle() =>
+        hosts.FindObstacle()
+        ?? (_isDone ? null : _problem ?? hosts.PrimaryAnswer?.ReceiptProblem ?? "the tables are being checked");
 
     /// <summary>Returns null as soon as requests can be sent, or else the reason at the end of a request's time.</summary>
     public async Task<string?> WaitForPrimaryAsync(CancellationToken cancellationToken)

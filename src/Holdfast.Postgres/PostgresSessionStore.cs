@@ -111,9 +111,10 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
                 .Select(number => new PrimaryLink(Hosts, metrics, time) { Writes = number >= options.Connections }),
         ];
         ReadStatement statement = new(Vacuum, () => NowMs);
-        _standbyReads = options.ReadsStandbys ?? options.PatroniPort != 0
-            ? new(Hosts, servers, statement, CreateProbeRead, metrics, options.Timeout, time)
-            : null;
+        _standbyReads =
+            options.ReadsStandbys ?? options.PatroniPort != 0
+                ? new(Hosts, servers, statement, CreateProbeRead, metrics, options.Timeout, time)
+                : null;
         _reads = new(
             _links[..options.Connections].Select(link => new Reader(link, statement, metrics, _writeHealth)),
             options.CompletesInline,
@@ -121,7 +122,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             options.EndOfRound
         );
         _commits = new(
-            _links[options.Connections..].Select(link => new Writer(link, Hosts, Vacuum, metrics, _writeHealth, StandbyWait, () => NowMs)),
+            _links[options.Connections..]
+                .Select(link => new Writer(link, Hosts, Vacuum, metrics, _writeHealth, StandbyWait, () => NowMs)),
             options.CompletesInline,
             time,
             options.EndOfRound
@@ -295,6 +297,11 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private async Task OpenAndSweepAsync()
     {
         await _opening.RunAsync().ConfigureAwait(false);
-        await Task.WhenAll(Sweeper.RunAsync(), new MarkerWriter(Hosts, _chores, Restored, _time).RunAsync(), StandbyWait.RunAsync(new PrimaryLink(Hosts, _metrics, _time))).ConfigureAwait(false);
+        await Task.WhenAll(
+                Sweeper.RunAsync(),
+                new MarkerWriter(Hosts, _chores, Restored, _time).RunAsync(),
+                StandbyWait.RunAsync(new PrimaryLink(Hosts, _metrics, _time))
+            )
+            .ConfigureAwait(false);
     }
 }

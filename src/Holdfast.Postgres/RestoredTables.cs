@@ -70,7 +70,12 @@ internal sealed class RestoredTables(HostWatch hosts, TimeProvider time)
         return null;
     }
 
-    private async Task<string?> RunAsync(Server server, HostAnswer answer, IEnumerable<NpgsqlBatchCommand> statements, TimeSpan timeout)
+    private async Task<string?> RunAsync(
+        Server server,
+        HostAnswer answer,
+        IEnumerable<NpgsqlBatchCommand> statements,
+        TimeSpan timeout
+    )
     {
         using CancellationTokenSource giveUp = new(timeout, time);
         using CancellationTokenRegistration stop = hosts.Stopping.Register(giveUp.Cancel);
@@ -91,7 +96,11 @@ internal sealed class RestoredTables(HostWatch hosts, TimeProvider time)
 
         async Task CommitAsync(NpgsqlConnection connection)
         {
-            NpgsqlBatchCommand guard = Statement(GuardSql, Value(answer.StartedAt.UtcDateTime), Value(answer.Markers!.EntriesFile));
+            NpgsqlBatchCommand guard = Statement(
+                GuardSql,
+                Value(answer.StartedAt.UtcDateTime),
+                Value(answer.Markers!.EntriesFile)
+            );
             await using NpgsqlBatch transaction = connection.Transaction([guard, .. statements]);
             await transaction.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);
         }

@@ -48,7 +48,9 @@ internal sealed class StoreMetrics : IDisposable
             () => hosts.Clock.Deviations.Select(clock => new Measurement<double>(clock.AheadMs / 1000.0, ClockLabel(clock.Name))),
             description: "How far a host's or this instance's clock is ahead of the time used for expiry; 0 if within a second"
         );
-        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies => standbyWait.IsInForce ? 1 : copies.Guaranteed);
+        Gauge("required_standbys", "Standbys that must have a commit before it is acknowledged", copies =>
+            standbyWait.IsInForce ? 1 : copies.Guaranteed
+        );
         Gauge("connected_standbys", "Standbys that are connected to the primary, synchronous or not", copies => copies.Connected);
         Gauge("commits_waiting", "1 while writes fail for lack of a synchronous standby", copies => copies.LacksStandby ? 1 : 0);
 

@@ -13,7 +13,10 @@ namespace Holdfast.Engines.Postgres;
 
 /// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time) : IEngine, IHosts, IRestoredStorage
+internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
+    : IEngine,
+        IHosts,
+        IRestoredStorage
 {
     private PostgresSessionStore? _store;
     private FailoverWatch? _failover;
@@ -77,7 +80,13 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
         var mayHostStop = storage.IsHealthy && await new StandbyStops(Store, time).MayAnyStopAsync(cancellationToken);
-        var status = PrimaryStatus.Of(storage, Store.Hosts.Read(), Store.Hosts.Refusal, Store.StandbyWait.IsInForce, time.GetUtcNow() - Store.Hosts.Now);
+        var status = PrimaryStatus.Of(
+            storage,
+            Store.Hosts.Read(),
+            Store.Hosts.Refusal,
+            Store.StandbyWait.IsInForce,
+            time.GetUtcNow() - Store.Hosts.Now
+        );
         var standbyProblem = Store.StandbyReads?.FindProblem();
         var clockWarning = Store.Hosts.Clocks.Warning;
         var obstacle = _failover?.Obstacle;

@@ -19,10 +19,10 @@ internal static class Failures
             HopelessException => failure.Message,
             EndOfStreamException => "it has closed the connection",
             NpgsqlException or IOException when failure.InnerException is { } cause => Explain(cause),
-            AuthenticationException => $"{failure.Message.TrimEnd('.')}. The server's certificate must come from the authority in "
-                + "sslrootcert, and must name the host unless postgres.url has sslmode=verify-ca",
-            NpgsqlException or SocketException or IOException or CryptographicException =>
-                failure.Message.TrimEnd('.'),
+            AuthenticationException =>
+                $"{failure.Message.TrimEnd('.')}. The server's certificate must come from the authority in "
+                    + "sslrootcert, and must name the host unless postgres.url has sslmode=verify-ca",
+            NpgsqlException or SocketException or IOException or CryptographicException => failure.Message.TrimEnd('.'),
             UnauthorizedAccessException => failure.Message.TrimEnd('.'),
             _ => $"Npgsql failed with {failure.GetType().Name}",
         };

@@ -43,7 +43,9 @@ internal sealed class HostWatch : IAsyncDisposable
         Clocks = new ClockWatch(_servers.Length, () => Now, time, logger);
         _pollers =
         [
-            .. _servers.Select((server, host) => new HostPoller(host, server, new Probe(() => ReadsStandbys, hasPatroni), this, time)),
+            .. _servers.Select(
+                (server, host) => new HostPoller(host, server, new Probe(() => ReadsStandbys, hasPatroni), this, time)
+            ),
         ];
         _watching = Task.WhenAll(_pollers.Select(poller => Task.Run(poller.RunAsync)));
     }
@@ -143,7 +145,10 @@ internal sealed class HostWatch : IAsyncDisposable
                 _pool = (host, new LinkPool(closing => ConnectAsync(host, answer.StartedAt, closing), _connections, _time));
             }
 
-            return new Primary(_servers[host].Address, answer, _pool.Value.Links, _replaced.Token) { EntriesFile = _election.Succession.EntriesFile };
+            return new Primary(_servers[host].Address, answer, _pool.Value.Links, _replaced.Token)
+            {
+                EntriesFile = _election.Succession.EntriesFile,
+            };
         }
     }
 

@@ -17,7 +17,12 @@ internal sealed class LostWrites(ILogger logger)
     /// <param name="nowMs">The time of the <see cref="StoreClock"/>.</param>
     public void Check(HostAnswer primary, Receipt? sought, long nowMs, TimeSpan now)
     {
-        if (sought is null || primary.Holds is not null || sought.MayBeSweptAt(nowMs) || primary.Markers!.WereAcceptedAfter(sought))
+        if (
+            sought is null
+            || primary.Holds is not null
+            || sought.MayBeSweptAt(nowMs)
+            || primary.Markers!.WereAcceptedAfter(sought)
+        )
         {
             return;
         }

@@ -140,11 +140,18 @@ internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = 
                 Value(Receipt.DatedWriter(-1, nowMs)),
                 Value(Receipt.LastDatedWriter)
             );
-            (bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts)
-                .ConfigureAwait(false);
+            (bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts).ConfigureAwait(false);
             Receipt? newest = await FindNewestAsync(connection, recent, nowMs).ConfigureAwait(false);
             Markers? markers = await RunAsync(connection, Markers.Ask(), Markers.Read).ConfigureAwait(false);
-            return (answer with { HasTables = markers is not null, Holds = holds ? lastLogout : null, Markers = markers }, newest);
+            return (
+                answer with
+                {
+                    HasTables = markers is not null,
+                    Holds = holds ? lastLogout : null,
+                    Markers = markers,
+                },
+                newest
+            );
         }
         catch (PostgresException refusal) when (!EndsConnection(refusal))
         {

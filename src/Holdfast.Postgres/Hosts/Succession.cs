@@ -65,7 +65,9 @@ internal sealed class Succession
             _trusted = _mayBeRestored ? _trusted : answer;
         }
 
-        return _mayBeRestored ? $"has tables that were restored, copied or emptied, so it could undo logouts. {RestoreRule.Remedy}" : null;
+        return _mayBeRestored
+            ? $"has tables that were restored, copied or emptied, so it could undo logouts. {RestoreRule.Remedy}"
+            : null;
     }
 
     /// <summary>True if this instance knows that the server lacks writes, whereas an instance that starts might not see that.</summary>

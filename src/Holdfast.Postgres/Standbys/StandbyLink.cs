@@ -48,7 +48,13 @@ internal sealed class StandbyLink(
 
     /// <summary>Reads a batch as soon as the server has replayed up to a position. Returns why it could not, or null.</summary>
     /// <remarks>Both happen on one connection, because a server that recovers from a crash goes back, and ends all connections first.</remarks>
-    public async Task<string?> ReadAsync(List<Read> batch, DateTimeOffset startedAt, long? entriesFile, long replayTarget, TimeSpan replayTimeout)
+    public async Task<string?> ReadAsync(
+        List<Read> batch,
+        DateTimeOffset startedAt,
+        long? entriesFile,
+        long replayTarget,
+        TimeSpan replayTimeout
+    )
     {
         bool hasReplayed = false;
         return await RunAsync(ReplayAndReadAsync, stopping).ConfigureAwait(false)
@@ -72,7 +78,9 @@ internal sealed class StandbyLink(
             }
 
             hasReplayed = true;
-            await statement.RunAsync(connection, new(startedAt, entriesFile, s_lockTimeout, link.IsDirect), batch).ConfigureAwait(false);
+            await statement
+                .RunAsync(connection, new(startedAt, entriesFile, s_lockTimeout, link.IsDirect), batch)
+                .ConfigureAwait(false);
         }
     }
 

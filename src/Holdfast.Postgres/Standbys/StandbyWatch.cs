@@ -42,7 +42,13 @@ internal sealed class StandbyWatch(HostWatch hosts, StandbyLink[] links, Func<Re
     {
         WalPosition server = positions[host]!;
         return links[host]
-            .ReadAsync(batch, server.StartedAt, hosts.EntriesFile, StandbyRule.FindReplayTarget(server, positions, primary), replayTimeout);
+            .ReadAsync(
+                batch,
+                server.StartedAt,
+                hosts.EntriesFile,
+                StandbyRule.FindReplayTarget(server, positions, primary),
+                replayTimeout
+            );
     }
 
     /// <summary>Returns why reads would wait if the primary fell silent now, or null.</summary>

@@ -101,7 +101,8 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
     /// <summary>What the row of the acceptance says; null without that row.</summary>
     public long? StoredAcceptanceMs { get; init; }
 
-    public static NpgsqlBatchCommand Ask() => Statement(ReadSql, Value(s_stamp), Value(s_doubt), Value(s_acceptance), Value(s_note));
+    public static NpgsqlBatchCommand Ask() =>
+        Statement(ReadSql, Value(s_stamp), Value(s_doubt), Value(s_acceptance), Value(s_note));
 
     /// <summary>Returns null if the tables are not complete.</summary>
     public static Markers? Read(NpgsqlDataReader row) =>
@@ -138,7 +139,8 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
 
     /// <summary>True if the table of entries was created again or truncated. Both markers must be of one cluster.</summary>
     public bool ShowNewEntriesSince(Markers earlier) =>
-        earlier.EntriesTable != EntriesTable || (earlier.EntriesFile != EntriesFile && earlier.IndexFile != IndexFile && !IsCounted);
+        earlier.EntriesTable != EntriesTable
+        || (earlier.EntriesFile != EntriesFile && earlier.IndexFile != IndexFile && !IsCounted);
 
     /// <summary>True if an operator has accepted these tables after that logout, and so has chosen what becomes of it.</summary>
     public bool WereAcceptedAfter(Receipt logout) => AcceptedAtMs > logout.WrittenAt.ToUnixTimeMilliseconds();

@@ -13,13 +13,15 @@ internal static partial class AcceptRestoreEndpoint
     public const string Path = "/admin/sessions/accept-restore";
 
     /// <param name="restored">Null for an engine that never waits for this.</param>
-    public static AdminEndpoint Create(IRestoredStorage? restored, ILogger logger) =>
-        new("POST", Path, async context =>
+    public static AdminEndpoint Create(IRestoredStorage? restored, ILogger logger) => new("POST", Path, async context =>
         {
             var isWaiting = restored is { AwaitsChoice: true };
             if (isWaiting && await restored!.AcceptAsync(endsSessions: false) is { } problem)
             {
-                await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed($"The restore was not accepted: {problem}."));
+                await AdminHttp.RefuseAsync(
+                    context,
+                    SessionsEndpoints.StorageFailed($"The restore was not accepted: {problem}.")
+                );
                 return;
             }
 
@@ -31,6 +33,10 @@ internal static partial class AcceptRestoreEndpoint
             await AdminHttp.AnswerAsync(context, new AcceptRestoreAnswer(isWaiting), AdminJson.Default.AcceptRestoreAnswer);
         });
 
-    [LoggerMessage(611, LogLevel.Warning, "An operator accepted a restored storage: sessions that were logged out since its backup are back")]
+    [LoggerMessage(
+        611,
+        LogLevel.Warning,
+        "An operator accepted a restored storage: sessions that were logged out since its backup are back"
+    )]
     private static partial void RestoreAccepted(this ILogger logger);
 }

@@ -59,7 +59,12 @@ internal static partial class SessionsEndpoints
         return failure;
     }
 
-    private static async Task HandleEndAllAsync(HttpContext context, SessionService service, MoveView move, IRestoredStorage? restored)
+    private static async Task HandleEndAllAsync(
+        HttpContext context,
+        SessionService service,
+        MoveView move,
+        IRestoredStorage? restored
+    )
     {
         if (move.IsForwarding)
         {
@@ -98,7 +103,9 @@ internal static partial class SessionsEndpoints
 
         if (request.Database is not null)
         {
-            return AdminError.BadRequest("The storage was restored with all its databases, so leave out --database. No session was ended.");
+            return AdminError.BadRequest(
+                "The storage was restored with all its databases, so leave out --database. No session was ended."
+            );
         }
 
         return await restored.AcceptAsync(endsSessions: true) is { } problem

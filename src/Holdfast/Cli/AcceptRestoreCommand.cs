@@ -16,7 +16,14 @@ internal static class AcceptRestoreCommand
         return AdminListener.Attach(terminal, command, changes: true, async (listener, _, cancellation) =>
         {
             var type = AdminJson.Default.AcceptRestoreAnswer;
-            var answer = await AdminClient.AskAsync(listener, HttpMethod.Post, AcceptRestoreEndpoint.Path, null, type, cancellation);
+            var answer = await AdminClient.AskAsync(
+                listener,
+                HttpMethod.Post,
+                AcceptRestoreEndpoint.Path,
+                null,
+                type,
+                cancellation
+            );
             terminal.Output.WriteLine(
                 answer.WasWaiting
                     ? "accepted: all instances serve the restored sessions"

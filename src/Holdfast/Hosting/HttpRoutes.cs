@@ -69,7 +69,13 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         var (sessions, mover) = (instance.Doors.Sessions, instance.Mover);
         return
         [
-            .. SessionsEndpoints.Create(sessions, instance.Users, instance.Counter, mover, front.Engine.Capabilities.RestoredStorage),
+            .. SessionsEndpoints.Create(
+                sessions,
+                instance.Users,
+                instance.Counter,
+                mover,
+                front.Engine.Capabilities.RestoredStorage
+            ),
             .. MoveEndpoints.Create(mover),
             ExpireUnlistedEndpoint.Create(
                 sessions,

@@ -12,12 +12,7 @@ internal static class SiteSettings
     private const string Frameworks = "sessions.frameworks";
 
     /// <summary>The proxies, Prometheus and the scripts rely on the other shipped settings.</summary>
-    private static readonly string[] s_adjustable =
-    [
-        "service_name",
-        "base_uri",
-        "limits.max_connections_per_client",
-    ];
+    private static readonly string[] s_adjustable = ["service_name", "base_uri", "limits.max_connections_per_client"];
 
     /// <summary>The operator's lines come first, so an error has the line of their file.</summary>
     /// <param name="shipped">Has one setting on each line, with its whole path.</param>

@@ -80,7 +80,9 @@ public sealed class ClockStepTests : IAsyncLifetime
             if (standbys == 0)
             {
                 await StepAsync(first);
-                await _primary.WaitUntilAsync("SELECT EXISTS (SELECT FROM holdfast_receipts WHERE batch BETWEEN 10000000 AND 11000000)");
+                await _primary.WaitUntilAsync(
+                    "SELECT EXISTS (SELECT FROM holdfast_receipts WHERE batch BETWEEN 10000000 AND 11000000)"
+                );
             }
         }
 

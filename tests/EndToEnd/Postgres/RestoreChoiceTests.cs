@@ -36,7 +36,10 @@ public sealed class RestoreChoiceTests
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         var read = client.AskAsync("EXISTS", "alice", "bob");
         await UntilBehindAsync(holdfast);
-        Assert.Contains("leave out --database", (await holdfast.RunAsync("sessions", "end-all", "--yes", "--database", "0")).Output);
+        Assert.Contains(
+            "leave out --database",
+            (await holdfast.RunAsync("sessions", "end-all", "--yes", "--database", "0")).Output
+        );
         Assert.False(read.IsCompleted);
 
         var (exitCode, output) = await holdfast.RunAsync(choice.Split(' '));

@@ -106,7 +106,9 @@ public sealed class VacuumTests : IAsyncLifetime
             await other.Commit(new Change(ChangeKind.Delete, Key("a")));
         }
 
-        string? writer = await _server.AskAsync("SELECT writer FROM holdfast_receipts WHERE outcomes <> '{}' ORDER BY written_at DESC");
+        string? writer = await _server.AskAsync(
+            "SELECT writer FROM holdfast_receipts WHERE outcomes <> '{}' ORDER BY written_at DESC"
+        );
         await Eventually.TrueAsync(() => $"{_store.Hosts.LastLogout?.Writer}" == writer, "the other's logout");
 
         await _server.AskAsync("INSERT INTO holdfast_receipts VALUES (-7, 1, '{0}', now())");

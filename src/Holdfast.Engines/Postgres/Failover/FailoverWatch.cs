@@ -22,7 +22,12 @@ internal sealed class FailoverWatch : IAsyncDisposable
 
     /// <param name="questions">This takes them over.</param>
     /// <param name="noteStrictMode">Gets <see cref="PatroniSettings.IsStrict"/> whenever the leader tells it. So the last value holds through a failover.</param>
-    public FailoverWatch(FailoverQuestions questions, Func<IReadOnlyList<HostReport>> readHosts, Action<bool> noteStrictMode, TimeProvider time)
+    public FailoverWatch(
+        FailoverQuestions questions,
+        Func<IReadOnlyList<HostReport>> readHosts,
+        Action<bool> noteStrictMode,
+        TimeProvider time
+    )
     {
         (_questions, _readHosts, _noteStrictMode, _time) = (questions, readHosts, noteStrictMode, time);
         _watching = Task.Run(WatchAsync);
