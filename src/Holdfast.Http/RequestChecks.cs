@@ -121,6 +121,14 @@ internal sealed class RequestChecks(
     public void Report(HttpContext context, Refusal refusal) =>
         refusals.Report(refusal, Refusals.NameOf(context.Connection.RemoteIpAddress), isLoggedIn: refusal != Refusal.NotLoggedIn);
 
+    /// <summary>For a write with <c>If-None-Match</c>, to which the store could not give a single winner.</summary>
+    public ProblemDetails RefuseCreation(HttpContext context, Limitation limitation)
+    {
+        const string Asked = "If-None-Match for a key that is no session with a random id";
+        Report(context, Refusal.Unsupported(limitation, Asked));
+        return ProblemDetails.BadRequestFor(limitation.Explain(Asked));
+    }
+
     public ProblemDetails? FindBodyProblem(HttpContext context, in RequestBody body)
     {
         if (body.Refusal is { } refusal)

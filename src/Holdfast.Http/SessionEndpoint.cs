@@ -133,7 +133,9 @@ internal sealed class SessionEndpoint(
                             WriteTally.One(body.Bytes.Length, isNew: condition == Condition.Always ? null : condition == Condition.Absent));
                     }
 
-                    status = WriteAcknowledgement(context, path, operation, outcome);
+                    status = (outcome, condition) is (Outcome.Invalid, Condition.Absent) && sessions.Store.WhyUnsupported(key, Need.Conditions) is { } limitation
+                        ? WriteProblem(context, path, _checks.RefuseCreation(context, limitation))
+                        : WriteAcknowledgement(context, path, operation, outcome);
                 }
             }
         }

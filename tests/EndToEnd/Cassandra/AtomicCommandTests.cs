@@ -11,7 +11,7 @@ public sealed class AtomicCommandTests(LabWithAtomicKeys lab) : IClassFixture<La
     private const string Patterns = "a:*,*_LOCK";
 
     [Fact]
-    public async Task Set_nx_has_one_winner_across_instances_and_for_other_keys_within_one()
+    public async Task Set_nx_has_one_winner_across_instances_or_is_refused()
     {
         await using var first = await lab.StartAsync(Patterns);
         await using var second = await lab.StartAsync(Patterns);
@@ -23,9 +23,8 @@ public sealed class AtomicCommandTests(LabWithAtomicKeys lab) : IClassFixture<La
                 [Null, Ok],
                 (await Task.WhenAll(first.Redis!.AskAsync(atomic), second.Redis!.AskAsync(atomic))).Order(StringComparer.Ordinal)
             );
-            Assert.Equal(
-                [Null, Ok],
-                (await Task.WhenAll(first.Redis!.AskAsync(plain), first.Redis!.AskAsync(plain))).Order(StringComparer.Ordinal)
+            Assert.All(await Task.WhenAll(first.Redis!.AskAsync(plain), second.Redis!.AskAsync(plain)), reply =>
+                Assert.Matches("^-ERR .*SET NX.*cassandra.atomic_keys", reply)
             );
         }
     }

@@ -10,6 +10,7 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
 {
     private const string Ok = "+OK\r\n";
     private const string Null = "$-1\r\n";
+    private const string OfRedis = "sess:4nhq0li165ve593kl0f2k3dkh9";
 
     private static readonly (string, string)[] s_settings = FinalLogout.For("sess:");
 
@@ -73,13 +74,13 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
     {
         using HttpClient http = new();
         await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
-        foreach (string key in (string[])["sess:http", "sess:redis", "limiter"])
+        foreach (string key in (string[])["sess:http", OfRedis, "limiter"])
         {
             Assert.Equal(Ok, await client.AskAsync("SET", key, "in"));
         }
 
         Assert.Equal(HttpStatusCode.NoContent, (await http.DeleteAsync(new Uri($"{store.Sessions}sess:http"))).StatusCode);
-        Assert.Equal(":2\r\n", await client.AskAsync("DEL", "sess:redis", "limiter"));
+        Assert.Equal(":2\r\n", await client.AskAsync("DEL", OfRedis, "limiter"));
         store.Signal(HoldfastProcess.SigKill);
         await store.WaitForExitAsync();
     }
@@ -89,7 +90,7 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
         using HttpClient http = new();
         await using RedisSocket client = await RedisSocket.ConnectAsync(store.Redis!);
         int before = await FinalLogout.CountDroppedAsync(store);
-        foreach (string key in (string[])["sess:http", "sess:redis"])
+        foreach (string key in (string[])["sess:http", OfRedis])
         {
             using StringContent value = new("late");
             Assert.Equal(HttpStatusCode.Created, (await http.PostAsync(new Uri($"{store.Sessions}{key}"), value)).StatusCode);
@@ -99,9 +100,9 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
 
         Assert.Equal(Ok, await client.AskAsync("SET", "limiter", "1"));
         Assert.Equal("$1\r\n1\r\n", await client.AskAsync("GET", "limiter"));
-        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "a", "NX"));
-        Assert.Equal(Ok, await client.AskAsync("SET", "sess:redis", "b"));
-        Assert.Equal("$1\r\nb\r\n", await client.AskAsync("GET", "sess:redis"));
+        Assert.Equal(Ok, await client.AskAsync("SET", OfRedis, "a", "NX"));
+        Assert.Equal(Ok, await client.AskAsync("SET", OfRedis, "b"));
+        Assert.Equal("$1\r\nb\r\n", await client.AskAsync("GET", OfRedis));
         await Eventually.TrueAsync(async () => await FinalLogout.CountDroppedAsync(store) == before + 4, "four dropped writes");
     }
 }

@@ -5,7 +5,7 @@ namespace Holdfast.Tests.Http;
 
 public sealed class PreconditionTests
 {
-    private const string Target = TestServer.Base + "foo";
+    private const string Target = TestServer.Base + Redis.RedisCommandTests.Session;
 
     [Theory]
     [InlineData("POST", "If-None-Match: *", null, 201, "new")]
@@ -45,6 +45,18 @@ public sealed class PreconditionTests
 
         var read = await server.SendAsync("GET", Target);
         Assert.Equal(after, read.Status == 200 ? read.Text : null);
+    }
+
+    [Fact]
+    public async Task Kasks_table_refuses_to_create_a_lock_and_names_the_remedy()
+    {
+        await using var server = await TestServer.StartAsync();
+
+        var answer = await server.SendAsync("POST", TestServer.Base + "lock", "mine"u8.ToArray(), "If-None-Match: *");
+
+        Assert.Equal((400, 0), (answer.Status, server.Store.Count));
+        Assert.Matches("cannot serve If-None-Match .* cassandra.atomic_keys", answer.Text);
+        await Eventually.TrueAsync(() => server.Log.Contains("If-None-Match"), "the refusal in the log");
     }
 
     [Theory]

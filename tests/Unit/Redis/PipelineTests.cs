@@ -42,9 +42,10 @@ public sealed class PipelineTests
             return WriteResult.Ok;
         };
 
-        var replies = await client.PipelineAsync("SET data 1", "SET pointer 1 NX", "GET pointer", "DEL lock", "GET data");
+        const string Pointer = RedisCommandTests.Session;
+        var replies = await client.PipelineAsync("SET data 1", $"SET {Pointer} v NX", $"GET {Pointer}", "DEL lock", "GET data");
 
-        Assert.Equal(["+OK", "+OK", "$1\r\n1", ":1", "$1\r\n1"], replies);
+        Assert.Equal(["+OK", "+OK", "$1\r\nv", ":1", "$1\r\n1"], replies);
         Assert.Equal(1, mostRunning);
     }
 

@@ -106,14 +106,15 @@ public sealed class RedisListenerTests
         TaskCompletionSource<WriteResult> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
         server.Store.Intercept = _ => Interlocked.Increment(ref calls) == 1 ? new(first.Task) : new(WriteResult.Ok);
 
-        await client.SendAsync(RedisSocket.Encode("SET", "a", "1", "NX") + RedisSocket.Encode("SET", "b", "2") + RedisSocket.Encode("GET", "c")
-            + RedisSocket.Encode("PING") + RedisSocket.Encode("GET", "a") + RedisSocket.Encode("DEL", "a", "b") + RedisSocket.Encode("GET", "b"));
+        const string Session = RedisCommandTests.Session;
+        await client.SendAsync(RedisSocket.Encode("SET", Session, "v", "NX") + RedisSocket.Encode("SET", "b", "2") + RedisSocket.Encode("GET", "c")
+            + RedisSocket.Encode("PING") + RedisSocket.Encode("GET", Session) + RedisSocket.Encode("DEL", Session, "b") + RedisSocket.Encode("GET", "b"));
 
         await Eventually.TrueAsync(() => Volatile.Read(ref calls) > 0, "the first command");
         await server.AdminAsync("/healthz"); // time for the others to begin, if they could
         Assert.Equal(0, server.Store.Count);
         first.SetResult(WriteResult.Ok);
-        foreach (var reply in (string[])[Ok, Ok, "$-1\r\n", "+PONG\r\n", "$1\r\n1\r\n", ":2\r\n", "$-1\r\n"])
+        foreach (var reply in (string[])[Ok, Ok, "$-1\r\n", "+PONG\r\n", "$1\r\nv\r\n", ":2\r\n", "$-1\r\n"])
         {
             Assert.Equal(reply, await client.ReadReplyAsync());
         }

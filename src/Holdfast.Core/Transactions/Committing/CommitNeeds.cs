@@ -1,3 +1,4 @@
+using Holdfast.Frameworks;
 using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Sessions;
@@ -28,6 +29,16 @@ internal static class CommitNeeds
             if (slot.Dependency != Dependency.None && (relaxation & Relaxation.ReadThenWrite) == 0)
             {
                 Require(slot.Key, Need.Conditions, "a script or transaction that changes a key which it has read");
+            }
+
+            // Clients race for a lock. They never race for the random id of a new session, so a read before its write is enough.
+            if (
+                slot.Change == ChangeKind.Put
+                && slot.Order.Has(Intent.Create)
+                && (slot.Session is null || !KeyNames.EndsInRandomId(Databases.NameOf(slot.Key).Span))
+            )
+            {
+                Require(slot.Key, Need.Conditions, "SET NX for a key that is no session with a random id");
             }
         }
 

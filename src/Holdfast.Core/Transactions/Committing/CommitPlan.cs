@@ -60,12 +60,12 @@ internal readonly record struct CommitPlan(CommitStep Step, Changes Changes)
     private static CommitPlan ForCommit(Transaction transaction, in CommitFacts facts, Changes changes)
     {
         var (service, slots) = (transaction.Service, transaction.UsedSlots());
-        CommitNeeds.Check(service.Store, slots, transaction.Relaxation);
         foreach (var slot in slots)
         {
             slot.Recognize(service.Recognizer);
         }
 
+        CommitNeeds.Check(service.Store, slots, transaction.Relaxation);
         if ((facts.Done & Preparations.Pages) == 0 && TransactionPages.MustSave(slots, service.Pages))
         {
             return new(CommitStep.SavePages, changes) { Slots = slots };

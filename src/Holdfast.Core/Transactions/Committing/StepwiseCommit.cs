@@ -1,3 +1,4 @@
+using Holdfast.Operations;
 using Holdfast.Sessions;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Requests;
@@ -24,7 +25,35 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
             slot.Pin(); // the store can run a last check after the request has timed out
         }
 
-        return Guards.Length == 0 ? SendSessionsAsync() : SendInStepsAsync();
+        foreach (var slot in Slots)
+        {
+            if (
+                slot is { Change: ChangeKind.Put, Session: { } session }
+                && slot.Order.Has(Intent.Create)
+                && Service.Tombstones.Final.ProtectionOf(slot.Key, session) == Protection.LaterDelete
+            )
+            {
+                return CreateAndConfirmAsync(slot.Key, slot.ExpiresAtMs);
+            }
+        }
+
+        return SendAllAsync();
+    }
+
+    private ValueTask<WriteResult> SendAllAsync() => Guards.Length == 0 ? SendSessionsAsync() : SendInStepsAsync();
+
+    /// <summary>A delete with a timestamp in the future discards a write, and no read shows that delete. So a creation reads its key back.</summary>
+    /// <exception cref="OperationException">The store has discarded the write.</exception>
+    private async ValueTask<WriteResult> CreateAndConfirmAsync(SessionKey key, long expiresAtMs)
+    {
+        const string Discarded = "a final logout has ended the session with this id, so nothing was stored: draw a new id";
+        return await (await SendAllAsync()).ThenAsync(
+            async _ =>
+                await ReadAsync(key) is { Status: not StoreStatus.NotFound } read ? read
+                : expiresAtMs != 0 && expiresAtMs <= Service.Store.NowMs + TimeSpan.MillisecondsPerSecond ? WriteResult.Ok
+                : throw new OperationException(Discarded, Outcome.Overtaken),
+            Request.Token
+        );
     }
 
     private async ValueTask<WriteResult> SendInStepsAsync()

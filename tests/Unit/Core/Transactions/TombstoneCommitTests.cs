@@ -16,7 +16,7 @@ namespace Holdfast.Tests.Transactions;
 /// <summary>Two instances on one store, whose calls meet in a chosen order. A plain store stands for Kask's table.</summary>
 public sealed class TombstoneCommitTests : IAsyncDisposable
 {
-    private static readonly SessionKey s_key = new("s:secret"u8.ToArray());
+    private static readonly SessionKey s_key = new("s:secret4nhq0li165ve593kl0f2k3dkh9"u8.ToArray());
     private static readonly ReadOnlySequence<byte> s_value = new([1]);
 
     private readonly FakeTimeProvider _time = new(TimeProvider.System.GetUtcNow());
@@ -183,10 +183,11 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     )
     {
         var (service, store) = Instance(isPlain, prefix);
+        SessionKey withoutId = new("s:secret"u8.ToArray());
 
-        await WriteAsync(service);
+        await service.WriteAsync(withoutId, s_value, ttl: null, Condition.Always);
         Assert.Equal(1, store.Calls);
-        await service.DeleteAsync(s_key, Condition.Always, "a test");
+        await service.DeleteAsync(withoutId, Condition.Always, "a test");
 
         Assert.Equal(1 + callsOfDelete, store.Calls);
     }
