@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Cql;
 using Holdfast.Cql.Execution;
 using Holdfast.Sessions;
@@ -30,15 +29,19 @@ internal sealed class ClusterEntries(
 
     /// <param name="timestamp">The write time, in microseconds.</param>
     public async ValueTask<WriteResult> SetAtAsync(
-        SessionKey key,
-        ReadOnlySequence<byte> value,
+        Change put,
         SessionTtl ttl,
         long timestamp,
         CancellationToken cancellationToken
     )
     {
-        NoteTtl(key, ttl);
-        SessionValues values = new(key, value, ttl);
+        // Redis clients keep other data without a TTL beside their sessions, such as a key ring.
+        if (put.IsSession || !ttl.IsNever)
+        {
+            NoteTtl(put.Key, ttl);
+        }
+
+        SessionValues values = new(put.Key, put.Value, ttl);
         CqlResult result = await Cluster.ExecuteAsync(statements.Set, values, timestamp, cancellationToken).ConfigureAwait(false);
         return RepeatableWrite.ResultOf(
             Cluster,
@@ -64,7 +67,7 @@ internal sealed class ClusterEntries(
         }
 
         return await put.RunLastCheckAsync(this, cancellationToken).ConfigureAwait(false)
-            ?? await SetAtAsync(put.Key, put.Value, ttl, timestamp, cancellationToken).ConfigureAwait(false);
+            ?? await SetAtAsync(put, ttl, timestamp, cancellationToken).ConfigureAwait(false);
     }
 
     protected override ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken) =>

@@ -28,7 +28,7 @@ public sealed class PlainEntryStore(ISessionStore sessions, TimeProvider time) :
     Capabilities IEntryStore.Capabilities { get; } =
         new() { WhyUnsupported = static (_, need) => need == Need.Key ? null : s_limitation };
 
-    StoreTraits IEntryStore.Traits => StoreTraits.OfTextTable;
+    StoreTraits IEntryStore.Traits { get; } = StoreTraits.OfTextTable with { KeepsDefaultTtl = true };
 
     /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -9,7 +9,6 @@ internal sealed record StoreTraits
     public static StoreTraits OfTextTable { get; } =
         new()
         {
-            KeepsDefaultTtl = true,
             StoresKeysAsText = true,
             IsPartitioned = true,
             ExpiresUnseen = true,

@@ -71,7 +71,7 @@ internal sealed class TwoTables(
 
         SessionTtl life = new(Math.Min(SessionTtl.Until(put.EndsAtMs, NowMs).Seconds, SessionTtl.MaxSeconds));
         long timestamp = writtenAtMs * TimeSpan.MicrosecondsPerMillisecond;
-        return FitsPlain(put) ? await plain.SetAtAsync(put.Key, put.Value, life, timestamp, cancellationToken) : s_notAtomic;
+        return FitsPlain(put) ? await plain.SetAtAsync(put, life, timestamp, cancellationToken) : s_notAtomic;
     }
 
     private static bool FitsPlain(in Change change) =>

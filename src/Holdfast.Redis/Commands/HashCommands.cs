@@ -153,7 +153,14 @@ internal static class HashCommands
         var reads = onlyStrings is null || needsCount;
         var hash = reads ? await ReadAsync(call) : new HashValue(default, call.Transaction);
         var added = await hash.SetAsync(given);
-        var hasDefaultTtl = isCacheEntry && !call.Server.Sessions.DefaultLife.Life.IsNever;
+
+        // On a table of strings, the EXPIRE that follows a sliding entry would otherwise write the whole value a second time.
+        var hasDefaultTtl =
+            isCacheEntry
+            && (
+                !call.Server.Sessions.DefaultLife.Life.IsNever
+                || (onlyStrings is not null && DistributedCacheText.SlidingSeconds(given) > 0)
+            );
         var keptExpiry = reads && !hasDefaultTtl ? call.Transaction.ExpiryToKeep(call.Key) : 0;
         await call.SaveAsync(call.Key, hash, hasDefaultTtl ? ExpiryOfCacheEntry(call, given) : keptExpiry, intent);
         if (onlyStrings is not null && reads)

@@ -30,9 +30,9 @@ public sealed class LivesAndLimitsTests
     }
 
     [Theory]
-    [InlineData("", 86400)]
-    [InlineData("redis.default_ttl: 0", -1)]
-    public async Task On_Kasks_table_a_write_without_a_time_keeps_its_life(string yaml, int life)
+    [InlineData("", -1)]
+    [InlineData("default_ttl: 86400", 86400)]
+    public async Task On_Kasks_table_a_write_without_a_time_expires_only_by_a_setting(string yaml, int life)
     {
         var options = RedisCommandTests.Options();
         Apply(yaml, options);

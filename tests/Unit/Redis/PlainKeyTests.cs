@@ -15,6 +15,7 @@ public sealed class PlainKeyTests
         Assert.Equal("+OK\r\n", await client.AskAsync("RENAME", "b", "c"));
         Assert.Equal("*3\r\n$1\r\n1\r\n$-1\r\n$2\r\n22\r\n", await client.AskAsync("MGET", "a", "b", "c"));
         Assert.Equal((":2\r\n", "+string\r\n"), (await client.AskAsync("STRLEN", "c"), await client.AskAsync("TYPE", "c")));
+        Assert.Equal(":1\r\n", await client.AskAsync("EXPIRE", "c", "60"));
         Assert.Equal((":1\r\n", ":-1\r\n"), (await client.AskAsync("PERSIST", "c"), await client.AskAsync("PTTL", "c")));
     }
 

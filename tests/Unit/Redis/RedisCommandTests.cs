@@ -9,6 +9,10 @@ namespace Holdfast.Tests.Redis;
 /// <summary>Each command of a plain store, such as Kask's table, with its reply, byte for byte.</summary>
 public sealed class RedisCommandTests
 {
+    /// <summary>Kask's table serves <c>SET NX</c> only for the key of a session.</summary>
+    internal const string Session = "wiki:MWSession:4nhq0li165ve593kl0f2k3dkh9b7c1aa";
+
+    private const string OtherSession = "wiki:MWSession:8gp77ugtra2gpb93rl810namo0d5e2bb";
     private const string Ok = "+OK\r\n";
     private const string Missing = "$-1\r\n";
 
@@ -23,15 +27,17 @@ public sealed class RedisCommandTests
         await using var client = await RedisSocket.ConnectAsync(server.Server.RedisAddress!);
         await AssertAsync(client,
             ("GET k", Missing), ("EXISTS k", ":0\r\n"), ("TTL k", ":-2\r\n"), ("EXPIRE k 60", ":0\r\n"), ("GETEX k EX 60", Missing),
-            ("SET k v", Ok), ("GET k", "$1\r\nv\r\n"), ("TTL k", ":86400\r\n"), ("exists k", ":1\r\n"),
+            ("SET k v", Ok), ("GET k", "$1\r\nv\r\n"), ("TTL k", ":-1\r\n"), ("exists k", ":1\r\n"),
             ("set k w ex 100", Ok), ("TTL k", ":100\r\n"), ("SET k w PX 1001", Ok), ("TTL k", ":2\r\n"),
             ("SETEX k 50 x", Ok), ("TTL k", ":50\r\n"), ("PSETEX k 49001 x", Ok), ("TTL k", ":50\r\n"),
             ("EXPIRE k 70", ":1\r\n"), ("TTL k", ":77\r\n"), ("PEXPIRE k 80000", ":1\r\n"), ("TTL k", ":88\r\n"),
             ("GETEX k EX 100", "$1\r\nx\r\n"), ("TTL k", ":110\r\n"), ("GETEX k", "$1\r\nx\r\n"),
-            ("SETNX k y", ":0\r\n"), ("SET k y NX EX 5", Missing), ("SET n y ex 5 nx", Ok), ("GET n", "$1\r\ny\r\n"), ("SETNX m z", ":1\r\n"),
-            ("DEL k", ":1\r\n"), ("GET k", Missing), ("UNLINK m n", ":2\r\n"), ("GET n", Missing),
+            ("SETNX k y", ":0\r\n"), ("SET k y NX EX 5", Missing),
+            ($"SET {Session} y ex 5 nx", Ok), ($"GET {Session}", "$1\r\ny\r\n"), ($"SETNX {OtherSession} z", ":1\r\n"),
+            ("DEL k", ":1\r\n"), ("GET k", Missing), ($"UNLINK {OtherSession} {Session}", ":2\r\n"), ($"GET {Session}", Missing),
             ("SET k v", Ok), ("EXPIRE k 0", ":1\r\n"), ("GET k", Missing), ("SET k v", Ok), ("EXPIRE k -1", ":1\r\n"), ("GET k", Missing));
-        Assert.Equal(0, server.Store.Count);
+        Assert.Equal(2, server.Store.Count);
+        Assert.All(server.Store.Keys, key => Assert.StartsWith("\0holdfast-logout/", key, StringComparison.Ordinal));
     }
 
     [Fact]

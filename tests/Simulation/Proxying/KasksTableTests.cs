@@ -1,0 +1,47 @@
+using Holdfast.Simulation.Tests.Proxying.World;
+using Xunit;
+
+namespace Holdfast.Simulation.Tests.Proxying;
+
+/// <summary>Without any setting, a Redis command on Kask's table does what Redis does, or is refused.</summary>
+public sealed class KasksTableTests
+{
+    private const string Id = "4nhq0li165ve593kl0f2k3dkh9b7c1aa";
+    private const string OfDjango = $":1:django.contrib.sessions.cache{Id}";
+
+    [Theory]
+    [InlineData("SET job mine NX PX 30000")]
+    [InlineData("SETNX job mine")]
+    [InlineData("MSETNX job mine")]
+    [InlineData($"SET PHPREDIS_SESSION:{Id}_LOCK host|17 NX PX 30000")]
+    [InlineData($"SET session:{Id} owner EX 10 NX")]
+    [InlineData($"SET payment:{Id} {{}} NX EX 86400")]
+    public void A_lock_is_refused_with_the_remedy(string take) =>
+        Run(
+            async (_, redis) =>
+            {
+                Assert.Matches("^-ERR .*cassandra.atomic_keys", await redis.AskAsync(take.Split(' ')));
+                await redis.ExpectAsync($"EXISTS {take.Split(' ')[1]} -> :0");
+            }
+        );
+
+    [Fact]
+    public void A_new_session_is_created_but_the_id_of_an_ended_one_is_refused() =>
+        Run(
+            async (site, redis) =>
+            {
+                await redis.ExpectAsync($"SET {OfDjango} in NX EX 600 -> +OK", $"SET {OfDjango} again NX -> $-1");
+                await redis.ExpectAsync($"GET {OfDjango} -> $2 in", $"DEL {OfDjango} -> :1");
+                await site.PassAsync(5);
+
+                await redis.ExpectAsync($"SET {OfDjango} again NX EX 600 -> -ERR a final logout", $"GET {OfDjango} -> $-1");
+            }
+        );
+
+    [Fact]
+    public void A_string_without_a_TTL_never_expires() =>
+        Run((_, redis) => redis.ExpectAsync("SET key value -> +OK", "TTL key -> :-1"));
+
+    private static void Run(Func<ProxySite, RedisSocket, Task> test) =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site => await test(site, (await site.StartAsync()).Connect()));
+}
