@@ -38,4 +38,7 @@ public sealed record CassandraStoreOptions
 
     /// <summary>The configured deadline of a request. A line at the start warns if it is longer than the real one.</summary>
     public TimeSpan? DeadlineAsked { get; init; }
+
+    /// <summary>For how long the delete of a final logout must win over later writes, for the checks of the cluster.</summary>
+    internal TimeSpan FinalLogout { get; init; }
 }

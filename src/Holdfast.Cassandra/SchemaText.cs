@@ -26,9 +26,8 @@ public static class SchemaText
         return text.Append('}').ToString();
     }
 
-    /// <summary>The table, as Kask has it.</summary>
-    public static string Table(string keyspace, string table) =>
-        $"CREATE TABLE IF NOT EXISTS {Quote(keyspace)}.{Quote(table)} (key text PRIMARY KEY, value blob)";
+    /// <summary>The table with Kask's columns. It remembers a delete for longer than the sessions of common frameworks live.</summary>
+    public static string Table(string keyspace, string table) => Table(keyspace, table, DeleteGrace.SecondsFor());
 
     /// <summary>The table of the atomic keys beside Kask's, and the small one in which the instances agree on their patterns.</summary>
     /// <param name="keyspace">The keyspace.</param>
@@ -42,6 +41,12 @@ public static class SchemaText
                 + "(scope text, name text, value text, PRIMARY KEY (scope, name)) WITH gc_grace_seconds = 86400",
         ];
 
+    internal static string Table(string keyspace, string table, int graceSeconds) =>
+        $"CREATE TABLE IF NOT EXISTS {Quote(keyspace)}.{Quote(table)} (key text PRIMARY KEY, value blob) {WithGrace(graceSeconds)}";
+
+    internal static string SetGrace(string keyspace, string table, int graceSeconds) =>
+        $"ALTER TABLE {Quote(keyspace)}.{Quote(table)} {WithGrace(graceSeconds)}";
+
     internal static string AtomicName(string table) => Beside(table, "_atomic");
 
     internal static string PatternsName(string table) => Beside(table, "_patterns");
@@ -50,6 +55,9 @@ public static class SchemaText
     internal static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     internal static string Literal(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    private static string WithGrace(int seconds) =>
+        string.Create(CultureInfo.InvariantCulture, $"WITH gc_grace_seconds = {seconds}");
 
     /// <summary>Cassandra allows names of 48 letters.</summary>
     private static string Beside(string table, string suffix) => table[..Math.Min(table.Length, 48 - suffix.Length)] + suffix;

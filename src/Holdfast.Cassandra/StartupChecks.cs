@@ -151,13 +151,22 @@ internal static class StartupChecks
 
         // Clients choose the life, so only about each doubling of it is a new finding.
         string subject = Text($"{BitOperations.Log2((ulong)seconds)}");
+        int safeGrace = DeleteGrace.SecondsFor(options.DefaultTtl, facts.LongestTtl ?? default);
+        string raiseGrace = $"run {SchemaText.SetGrace(options.Keyspace, options.Table, safeGrace)} in cqlsh";
         if (facts.GraceSeconds is { } grace && seconds >= grace)
         {
             yield return new(Check.Tombstones,
                 Text($"sessions live {life}, which is not below the table's gc_grace_seconds ({grace}): ")
                 + "a session that was deleted while a replica was away may come back; "
-                + "raise gc_grace_seconds, shorten the TTLs, or repair every node within that time",
+                + (seconds == LongestTtl.Never ? "give them a TTL" : raiseGrace) + ", or repair every node within that time",
                 subject);
+        }
+        else if (facts.GraceSeconds < options.FinalLogout.TotalSeconds)
+        {
+            yield return new(Check.Tombstones,
+                Text($"the table's gc_grace_seconds ({facts.GraceSeconds}) is below sessions.final_logout ({options.FinalLogout.TotalSeconds:0} s): ")
+                + $"Cassandra can forget a logout while a slow page may still save its session; {raiseGrace}",
+                "final logout");
         }
 
         // Within one data centre, each quorum has a replica that got the delete.

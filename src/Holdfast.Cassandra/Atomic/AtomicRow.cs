@@ -3,7 +3,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Cassandra.Atomic;
 
-/// <summary>A row of the atomic table. It stays for some hours after its entry has ended or was deleted.</summary>
+/// <summary>A row of the atomic table. It stays for some hours after its entry has ended, or would have ended without a delete.</summary>
 /// <remarks>
 /// Each write demands the version that it has read. If a delete removed the row, a write that a paused node holds would find "no row" a
 /// second time, and would be applied again.
@@ -24,6 +24,10 @@ internal sealed record AtomicRow(EntryKind Kind, byte[] Value, long EndsAtMs, lo
 
     public static AtomicRow None { get; } = new(EntryKind.Bytes, [], Ended, HidesUntilMs: 0, Version: null, []);
 
+    /// <summary>When Cassandra removes the row that was read; 0 if there is none, or if it has no TTL.</summary>
+    /// <remarks>No write shortens this. So a logout outlasts each earlier version of the row, whatever <c>gc_grace_seconds</c> says.</remarks>
+    public long KeptUntilMs { get; init; }
+
     /// <summary>Whether the row answers for its key. Otherwise Kask's table may have the entry.</summary>
     public static bool Decides(long endsAtMs, long hidesUntilMs, long nowMs) =>
         endsAtMs == 0 || endsAtMs > nowMs || hidesUntilMs > nowMs;
@@ -40,7 +44,7 @@ internal sealed record AtomicRow(EntryKind Kind, byte[] Value, long EndsAtMs, lo
         long neededUntilMs = Math.Max(Math.Max(EndsAtMs, HidesUntilMs), nowMs);
         return EndsAtMs == 0 || neededUntilMs > LastExpiryMs - LingerMs
             ? 0
-            : SessionTtl.Until(neededUntilMs + LingerMs, nowMs).Seconds;
+            : SessionTtl.Until(Math.Max(neededUntilMs + LingerMs, KeptUntilMs), nowMs).Seconds;
     }
 
     /// <summary>The row after a change, still with the old version.</summary>

@@ -21,8 +21,8 @@ internal sealed class AtomicStatements
         // A write is acknowledged when a quorum has its commit. So a read needs no round of Paxos.
         Get = OnDemand(
             "get_atomic",
-            $"SELECT kind, value, ends_at_ms, hides_until_ms, version, receipts FROM {Table} WHERE key = ?",
-            columns: 6
+            $"SELECT kind, value, ends_at_ms, hides_until_ms, version, receipts, TTL(version) FROM {Table} WHERE key = ?",
+            columns: 7
         );
         Swap = CreateSwap("swap", ConsistencyLevel.LocalQuorum, like: null);
         SwapForDelete = plain.Delete.Consistency is ConsistencyLevel.EachQuorum or ConsistencyLevel.Quorum or ConsistencyLevel.All

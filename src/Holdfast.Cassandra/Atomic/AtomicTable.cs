@@ -49,7 +49,12 @@ internal sealed class AtomicTable(
             NumberIn(rows, 3),
             NumberIn(rows, 4),
             rows.Column(5).ToArray()
-        );
+        )
+        {
+            KeptUntilMs = BinaryPrimitives.TryReadInt32BigEndian(rows.Column(6), out int secondsLeft)
+                ? new SessionTtl(secondsLeft).EndFrom(time.GetUtcNow().ToUnixTimeMilliseconds())
+                : 0,
+        };
     }
 
     /// <summary>Replaces the row if it has a version. False may also mean that an earlier attempt of this very statement was applied.</summary>

@@ -16,13 +16,17 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
     /// <summary>Connecting, the login and reading the topology may each take the time to connect.</summary>
     private TimeSpan ReachTimeout => cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
 
+    /// <summary>The limit for Redis clients is <c>limits.max_ttl</c> only if the operator has set that.</summary>
+    private int GraceSeconds =>
+        DeleteGrace.SecondsFor(options.Service.DefaultTtl, options.Redis.DefaultTtl ?? default, options.Redis.MaxTtl);
+
     public IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas) =>
         [
             SchemaText.Keyspace(
                 cassandra.Keyspace,
                 replicas.Count > 0 ? replicas : [new(cassandra.LocalDataCenter ?? "datacenter1", 3)]
             ),
-            SchemaText.Table(cassandra.Keyspace, cassandra.Table),
+            SchemaText.Table(cassandra.Keyspace, cassandra.Table, GraceSeconds),
             .. SchemaText.AtomicTables(cassandra.Keyspace, cassandra.Table),
         ];
 

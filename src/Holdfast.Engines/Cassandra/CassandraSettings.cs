@@ -24,6 +24,7 @@ internal static class CassandraSettings
             AtomicKeys = new(cassandra.AtomicKeys, Glob.Matches),
             MaxTtl = options.Limits.MaxTtl,
             DefaultTtl = options.Service.DefaultTtl,
+            FinalLogout = options.FinalLogout.Time,
             DeadlineAsked = cassandra.QueryTimeout,
         };
 

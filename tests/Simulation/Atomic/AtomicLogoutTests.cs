@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Cassandra;
 using Holdfast.Cql;
 using Holdfast.Sessions;
@@ -32,6 +33,25 @@ public sealed class AtomicLogoutTests
 
         Assert.Equal(status, site.Await(store.Entries!.Commit(new Change(ChangeKind.Delete, s_key))));
         Assert.Equal(localOnly, store.DeletesLocalOnly);
+    }
+
+    [Fact]
+    public void The_row_of_a_logout_stays_for_as_long_as_its_session_could_have_lived()
+    {
+        const int Year = 365 * 24 * 60 * 60;
+        using AtomicSite site = new();
+        var store = site.Start(s_options);
+        var entries = store.Entries!;
+        site.Await(entries.Commit(Put(s_key, "in") with { EndsAtMs = new SessionTtl(Year).EndFrom(entries.NowMs) }));
+
+        Assert.Equal(StoreStatus.Ok, site.Await(entries.Commit(new Change(ChangeKind.Delete, s_key))));
+        Assert.Equal(StoreStatus.Ok, site.Await(entries.Commit(new Change(ChangeKind.Delete, s_key))));
+
+        const string Query = "SELECT TTL(version) FROM sessions.values_atomic";
+        using var rows = site.Await(store.Cluster.QueryAsync(Query, ConsistencyLevel.LocalQuorum, default)).Rows!;
+        Assert.True(rows.Read());
+        Assert.InRange(BinaryPrimitives.ReadInt32BigEndian(rows.Column(0)), Year, Year + (4 * 60 * 60));
+        Assert.Null(site.Await(entries.Text(s_key)));
     }
 
     [Fact]

@@ -77,6 +77,32 @@ public sealed class StartupChecksTests
         Expect(told, Check.Tombstones, Judge(s_sound with { GraceSeconds = grace, Replication = Network(("eqiad", 3)) }, defaultTtl: defaultTtl));
 
     [Theory]
+    [InlineData(14)]
+    [InlineData(31)]
+    public void Holdfasts_own_table_remembers_a_logout_for_as_long_as_a_usual_session_lives(int days) =>
+        Assert.Empty(Judge(s_sound with
+        {
+            GraceSeconds = DeleteGrace.SecondsFor(),
+            Replication = Network(("eqiad", 3)),
+            LongestTtl = new SessionTtl(days * Week / 7).WithMargin,
+        }));
+
+    [Fact]
+    public void A_longer_session_is_told_with_the_statement_that_covers_it()
+    {
+        ClusterFacts facts = s_sound with { Replication = Network(("eqiad", 3)), LongestTtl = new SessionTtl(100 * Week / 7) };
+
+        Assert.Contains("""ALTER TABLE "kask"."values" WITH gc_grace_seconds = 9590400 """, Assert.Single(Judge(facts)).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3599, true)]
+    [InlineData(3600, false)]
+    public void A_final_logout_needs_its_delete_for_the_whole_time(int grace, bool told) =>
+        Expect(told, Check.Tombstones, [.. StartupChecks.Judge(
+            s_sound with { GraceSeconds = grace }, new CassandraStoreOptions { DefaultTtl = new(600), FinalLogout = TimeSpan.FromHours(1) }, s_now)]);
+
+    [Theory]
     [InlineData(24, false)]
     [InlineData(3, true)]
     public void Deletes_are_kept_for_nodes_that_are_away_as_long_as_sessions_live(int hours, bool told) =>
