@@ -245,7 +245,7 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
         bool first = Pool.All.Length == 0;
         if (LocalDataCenter is null)
         {
-            LocalDataCenter = view.Self.DataCenter;
+            LocalDataCenter = DataCenterChoice.For(view, _contactPoints);
             string guess = LocalDataCenter;
             Telemetry.Log(() => _logger.LocalDataCenterGuessed(guess));
         }

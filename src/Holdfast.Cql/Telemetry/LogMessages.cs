@@ -30,7 +30,7 @@ internal static partial class LogMessages
     [LoggerMessage(306, LogLevel.Information, "The cluster has {Hosts} nodes. This instance uses the {Coordinators} in data centre {DataCenter}")]
     public static partial void Topology(this ILogger logger, int hosts, int coordinators, string dataCenter, int ranges);
 
-    [LoggerMessage(307, LogLevel.Warning, "No local data centre is configured: using {DataCenter}, whose contact point answered first. Set cassandra.local_dc, so that all instances use the same one")]
+    [LoggerMessage(307, LogLevel.Warning, "No local data centre is configured: using {DataCenter}, as do all instances with the same cassandra.hosts. If another data centre is nearer, set cassandra.local_dc")]
     public static partial void LocalDataCenterGuessed(this ILogger logger, string dataCenter);
 
     [LoggerMessage(308, LogLevel.Error, "No host of the cluster is in the local data centre '{DataCenter}'; there are: {DataCenters}")]

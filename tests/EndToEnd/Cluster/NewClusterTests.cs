@@ -27,7 +27,7 @@ public sealed class NewClusterTests
         await holdfast.UntilLoggedAsync("keyspace kask does not exist");
         Assert.Contains("it has codfw, eqiad", await ApplySchemaAsync(holdfast, 1, "codf=3"), StringComparison.Ordinal);
         string printed = (await CommandAsync(holdfast, 0, "schema", "--dc", "eqiad=3", "codfw=3")).Output;
-        Assert.Contains("""CREATE TABLE IF NOT EXISTS "kask"."values" (key text PRIMARY KEY, value blob);""", printed, StringComparison.Ordinal);
+        Assert.Contains("""CREATE TABLE IF NOT EXISTS "kask"."values" (key text PRIMARY KEY, value blob) WITH gc_grace_seconds = 3024000;""", printed, StringComparison.Ordinal);
         await ApplySchemaAsync(holdfast, 0, "codfw=3");
         await ApplySchemaAsync(holdfast, 0, "codfw=3"); // and again changes nothing
 
@@ -47,6 +47,19 @@ public sealed class NewClusterTests
         await holdfast.UntilLoggedAsync("No local data centre is configured: using eqiad");
         await holdfast.UntilLoggedAsync("cassandra.query_timeout_ms of 60000 is longer than clients wait: a request ends after ");
         await TextAsync(new Uri(holdfast.Sessions, "a"), HttpStatusCode.NotFound);
+    }
+
+    [Theory]
+    [InlineData("eqiad-1", "codfw-1")]
+    [InlineData("codfw-1", "eqiad-1")]
+    public async Task Without_a_local_data_centre_instances_agree_whichever_host_answers_first(string first, string second)
+    {
+        await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(13);
+        string hosts = string.Join(',', new[] { first, second }.Select(node => IPEndPoint.Parse(cluster.AddressOf(node)).Address));
+        await using HoldfastProcess holdfast = await HoldfastProcess.StartUnreadyAsync(
+            cluster, protection: true, localDataCenter: null, HoldfastProcess.LongDeadline, ("HOLDFAST__CASSANDRA__HOSTS", hosts));
+        await holdfast.WaitUntilReadyAsync();
+        Assert.Equal("codfw", (string?)(await ClusterAsync(holdfast))["localDataCenter"]);
     }
 
     /// <summary>A likely slip of the pen: it is told in the log and by readiness, with the data centres that there are, and no session is called absent.</summary>
