@@ -69,8 +69,7 @@ internal static class ConfigurationRules
         "default_ttl" when options.Redis.DefaultTtl is null => options.Storage.Engine switch
         {
             StorageEngine.Embedded => "Redis clients: no expiry, unless version 0.2 or older made the store",
-            StorageEngine.Postgres => "Redis clients: no expiry",
-            _ => "also for Redis clients",
+            _ => "Redis clients: no expiry",
         },
         _ => null,
     };
