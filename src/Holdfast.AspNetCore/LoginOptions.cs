@@ -7,8 +7,16 @@ public sealed class LoginOptions
     public string? Scheme { get; set; }
 
     /// <summary>Until this time, a valid cookie from before this package becomes a login at its first use.</summary>
-    public DateTimeOffset TakeOverCookiesUntil { get; set; } = DateTimeOffset.MaxValue;
+    /// <remarks>Unless you set it, the takeover ends one <c>ExpireTimeSpan</c> after the first start, or when the store is emptied.</remarks>
+    public DateTimeOffset TakeOverCookiesUntil
+    {
+        get => ChosenTakeoverEnd ?? DateTimeOffset.MaxValue;
+        set => ChosenTakeoverEnd = value;
+    }
 
     /// <summary>True to read the login also for files of <c>MapStaticAssets</c> that need no authorization, as for a middleware that checks the user.</summary>
     public bool AuthenticateStaticFiles { get; set; }
+
+    /// <summary>Null unless the site has set <see cref="TakeOverCookiesUntil"/>.</summary>
+    internal DateTimeOffset? ChosenTakeoverEnd { get; private set; }
 }

@@ -40,7 +40,7 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
 
     /// <summary>The end of all logins must outlast every old cookie, whose age the site may have chosen freely.</summary>
     public StartCheck CreateStartCheck() =>
-        new(_connection, LoginIndex.TtlFor(Store.Users.TakesOver ? TimeSpan.MaxValue : Cookies.ExpireTimeSpan))
+        new(_connection, LoginIndex.TtlFor(Store.Users.MayTakeOver ? TimeSpan.MaxValue : Cookies.ExpireTimeSpan))
         {
             Afterwards = () => Store.Users.Sites.JoinAsync(LoginIndex.ExpiryAfter(Store.Index.Now, Cookies.ExpireTimeSpan)),
         };
@@ -76,7 +76,7 @@ internal sealed class CookieSetup(LoginOptions login, string connection, IServic
             _connection.Logger
         );
         LoginIndex index = new(_connection, original.TimeProvider ?? services.GetRequiredService<TimeProvider>());
-        UserLogins users = new(index, names, seals, login);
+        UserLogins users = new(index, names, seals, login, original.ExpireTimeSpan);
         TicketStore store = new(
             users,
             new(format, original.SessionStore),

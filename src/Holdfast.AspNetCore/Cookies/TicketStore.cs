@@ -247,10 +247,10 @@ internal sealed class TicketStore(UserLogins users, OldCookies old, LoginOptions
         }
 
         var fresh =
-            users.TakesOver
-            && ticket.Properties.IssuedUtc is { } issued
+            ticket.Properties.IssuedUtc is { } issued
             && ExpiryOf(ticket, issued) is var expires
             && expires > Index.Now
+            && await users.TakesOverAsync()
                 ? RecordOf(login, ticket, context) with
                 {
                     Started = issued,

@@ -7,7 +7,7 @@ namespace Holdfast.AspNetCore.Cookies;
 /// They can lie in several indexes: one for each application that shares the cookies, and those that these link to. An index can also
 /// have the logins of an unrelated site with the same name, which are left alone.
 /// </remarks>
-internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals, LoginOptions options)
+internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals, LoginOptions options, TimeSpan cookieAge)
 {
     public LoginIndex Index => index;
 
@@ -15,9 +15,14 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
 
     public Seals Seals => seals;
 
-    public SiteList Sites { get; } = new(index, names.SiteNames, seals);
+    public SiteList Sites { get; } = new(index, names.SiteNames, seals, cookieAge);
 
-    public bool TakesOver => index.Now < options.TakeOverCookiesUntil;
+    /// <summary>False only after a date that the site has chosen. The default date is in the store, which can lose it.</summary>
+    public bool MayTakeOver => index.Now < options.TakeOverCookiesUntil;
+
+    /// <summary>Whether an old cookie can begin a login now.</summary>
+    public async Task<bool> TakesOverAsync() =>
+        options.ChosenTakeoverEnd is null ? await Sites.IsTakeoverOpenAsync() : MayTakeOver;
 
     public async Task<List<Login>> ListAsync(UserScope user, CancellationToken cancellationToken) =>
         [
@@ -59,7 +64,7 @@ internal sealed class UserLogins(LoginIndex index, UserNames names, Seals seals,
         var proof = seals.SealProof(""); // it throws without a key ring, when every login would seem to be another site's
         try
         {
-            foreach (var content in TakesOver ? await ReadAsync(user, CancellationToken.None) : [])
+            foreach (var content in MayTakeOver ? await ReadAsync(user, CancellationToken.None) : [])
             {
                 await (EndsTakeover(content) ? Task.CompletedTask : index.EndTakeoverAsync(content.Owner, proof));
             }

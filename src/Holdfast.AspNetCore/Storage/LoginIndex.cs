@@ -69,8 +69,8 @@ internal sealed partial class LoginIndex(Connection connection, TimeProvider tim
     public Task<Dictionary<string, string>> ReadSitesAsync(CancellationToken cancellationToken) =>
         ReadFieldsAsync(Sites, cancellationToken);
 
-    /// <summary>A full store may refuse it. Existing users must still log in.</summary>
-    public async Task AddSiteAsync(string field, DateTimeOffset expires, string text)
+    /// <summary>Returns false if a full store refuses it. Existing users must still log in.</summary>
+    public async Task<bool> TryAddSiteAsync(string field, DateTimeOffset expires, string text)
     {
         try
         {
@@ -80,10 +80,12 @@ internal sealed partial class LoginIndex(Connection connection, TimeProvider tim
                 field,
                 FormattableString.Invariant($"{expires.ToUnixTimeMilliseconds()} {text}")
             );
+            return true;
         }
         catch (RedisServerException refusal) when (Connection.IsDiskFull(refusal))
         {
             connection.Logger.SiteNotListed(refusal);
+            return false;
         }
     }
 

@@ -49,6 +49,43 @@ public sealed class ExistingSiteTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Old_cookies_are_taken_over_until_one_cookie_age_after_the_first_start()
+    {
+        var old = await LogInForAYearAsync("ada", "bob", "eve");
+        _site.Time.Advance(TimeSpan.FromDays(30));
+        await StartWithPackageAsync();
+        Assert.Equal("ada", await _site.WhoAsync(old[0]));
+
+        _site.Time.Advance(TimeSpan.FromDays(13));
+        await StartWithPackageAsync();
+        Assert.Equal("bob", await _site.WhoAsync(old[1]));
+
+        _site.Time.Advance(TimeSpan.FromDays(2));
+        await StartWithPackageAsync();
+        Assert.Equal("ada bob nobody", await _site.WhoAsync(old));
+
+        await _site.StartAsync(services =>
+            services.AddHoldfastLogins(Address, options => options.TakeOverCookiesUntil = DateTimeOffset.MaxValue)
+        );
+        Assert.Equal("eve", await _site.WhoAsync(old[2]));
+    }
+
+    [Fact]
+    public async Task An_emptied_store_brings_no_old_cookie_back()
+    {
+        var old = await LogInForAYearAsync("ada");
+        await StartWithPackageAsync();
+        Assert.Equal("ada", await _site.WhoAsync(old));
+        await _site.LogOutAsync(old[0]);
+
+        await _store.AskAsync(0, "FLUSHDB");
+
+        Assert.Equal("nobody", await _site.WhoAsync(old));
+        await StartWithPackageAsync();
+        Assert.Equal("nobody ada", await _site.WhoAsync(old[0], await _site.LogInAsync("ada")));
+    }
+
+    [Fact]
     public async Task The_sessions_of_Microsofts_cache_are_taken_over_and_their_logout_holds()
     {
         await _site.StartAsync(services =>
@@ -148,6 +185,20 @@ public sealed class ExistingSiteTests : IAsyncLifetime
         );
 
         Assert.Contains("500 days. Raise limits.max_ttl", refusal!.Message, StringComparison.Ordinal);
+    }
+
+    private Task StartWithPackageAsync() => _site.StartAsync(services => services.AddHoldfastLogins(Address));
+
+    /// <summary>Starts the site without the package, and returns the cookies that it issues.</summary>
+    private async Task<string?[]> LogInForAYearAsync(params string[] names)
+    {
+        await _site.StartAsync(_ => { });
+        var visits = names.Select(name =>
+            _site.VisitAsync(null, context =>
+                context.SignInAsync(Site.User(name), new() { ExpiresUtc = _site.Time.GetUtcNow().AddYears(1) })
+            )
+        );
+        return [.. (await Task.WhenAll(visits)).Select(visit => visit.Cookie)];
     }
 
     private sealed class MemoryTickets : ITicketStore
