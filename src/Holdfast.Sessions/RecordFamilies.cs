@@ -95,6 +95,12 @@ internal static class RecordFamilies
     /// <summary>The host of a data centre that is cleared to stop.</summary>
     public static RecordFamily HostStop { get; } = Add("stop/", "IHostStops", "1 day", Readable);
 
+    /// <summary>The coordinator of a data centre that an operator has drained.</summary>
+    public static RecordFamily DrainedHost { get; } = Add("drained/", "DrainedHost", "for ever", Readable);
+
+    /// <summary>An operator has taken an instance out of use that cannot note this in its own folder.</summary>
+    public static RecordFamily Depooled { get; } = Add("depooled/", "Depooling", "until 'holdfast pool'", Readable);
+
     /// <summary>The operator has emptied Kask's table.</summary>
     public static RecordFamily Truncation { get; } = Add("truncated", "TableTruncation", "1 day", Readable);
 

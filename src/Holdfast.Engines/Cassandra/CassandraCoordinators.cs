@@ -7,7 +7,7 @@ using Holdfast.Engines.Features;
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Shows and steers the coordinators of the CQL client.</summary>
-internal sealed class CassandraCoordinators(CassandraSessionStore store, TimeProvider time) : ICoordinators
+internal sealed class CassandraCoordinators(CassandraSessionStore store, DrainedHost drained, TimeProvider time) : ICoordinators
 {
     private readonly CqlCluster _cluster = store.Cluster;
 
@@ -37,10 +37,13 @@ internal sealed class CassandraCoordinators(CassandraSessionStore store, TimePro
             return answer;
         }
 
-        return _cluster.Drain(address) ? answer : new(StopVerdict.No, "no coordinator has this address.");
+        return await drained.ChangeAsync(() => _cluster.Drain(address), cancellationToken)
+            ? answer
+            : new(StopVerdict.No, "no coordinator has this address.");
     }
 
-    public bool Undrain(string address) => _cluster.Undrain(address);
+    public Task<bool> UndrainAsync(string address, CancellationToken cancellationToken) =>
+        drained.ChangeAsync(() => _cluster.Undrain(address), cancellationToken);
 
     public void SetMode(HealthMode mode) => _cluster.Observe = mode == HealthMode.Observe;
 

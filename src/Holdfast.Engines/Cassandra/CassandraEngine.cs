@@ -17,6 +17,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 {
     private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
     private CassandraSessionStore? _store;
+    private DrainedHost? _drained;
     private volatile IReadOnlyList<(string Setting, DateTime Expiry)> _expiries = [];
 
     public string Name => "Cassandra";
@@ -36,7 +37,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             ),
             Hosts = this,
             HostStops = _store is null ? null : new HostStops(_store, time),
-            Coordinators = _store is null ? null : new CassandraCoordinators(_store, time),
+            Coordinators = _drained is null ? null : new CassandraCoordinators(Store, _drained, time),
         };
 
     private Capabilities Configured =>
@@ -60,6 +61,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
                 loggers,
                 meters
             );
+            _drained = new(_store, time);
             _expiries = ReadExpiries();
             return _store.Entries!;
         }
@@ -79,7 +81,11 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         }
     }
 
-    public ValueTask CloseAsync() => Store.DisposeAsync();
+    public async ValueTask CloseAsync()
+    {
+        await (_drained?.DisposeAsync() ?? default);
+        await Store.DisposeAsync();
+    }
 
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {

@@ -7,11 +7,11 @@ internal interface ICoordinators
 {
     ClusterView Read();
 
-    /// <summary>Takes a coordinator out of service, if the answer is yes.</summary>
+    /// <summary>Takes a coordinator out of service for all instances of the data centre, if the answer is yes.</summary>
     Task<StopAnswer> DrainAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>Returns false if no coordinator has this address.</summary>
-    bool Undrain(string address);
+    Task<bool> UndrainAsync(string address, CancellationToken cancellationToken);
 
     void SetMode(HealthMode mode);
 }

@@ -66,7 +66,7 @@ internal static class CoordinatorEndpoints
             return;
         }
 
-        await (coordinators.Undrain(request.Address)
+        await (await coordinators.UndrainAsync(request.Address, context.RequestAborted)
             ? ShowAsync(context, coordinators)
             : AdminHttp.RefuseAsync(
                 context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them.")));

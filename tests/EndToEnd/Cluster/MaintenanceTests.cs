@@ -52,6 +52,28 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_drain_outlasts_its_instance_and_holds_for_all_instances()
+    {
+        await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(12);
+        await using (HoldfastProcess first = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true))
+        {
+            await StateAsync(first, cluster.Hosts, "Up");
+            await CommandAsync(first, 0, "coordinators", "drain", cluster.Hosts[0]);
+        }
+
+        await using HoldfastProcess second = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
+        await using HoldfastProcess third = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
+        await Eventually.TrueAsync(
+            async () => (await CoordinatorStates.ReadAsync(second.Root)).Any(
+                host => host.Key.StartsWith($"{cluster.Hosts[0]}:", StringComparison.Ordinal) && host.Value == "Draining"),
+            "the drain after a restart");
+
+        await CommandAsync(third, 0, "coordinators", "undrain", cluster.Hosts[0]);
+        await StateAsync(second, cluster.Hosts, "Up");
+    }
+
+    [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_operator_who_asks_first_restarts_one_host_after_the_other()
     {
