@@ -57,6 +57,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, St
     public async ValueTask<(bool IsReady, string Status)> CheckAsync()
     {
         var phase = _phase;
+        await (phase == ServicePhase.Ready ? depooling.RecallAsync() : Task.CompletedTask);
         if (phase == ServicePhase.Ready && DepoolReason is not null)
         {
             return (false, "depooled");
@@ -103,6 +104,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, St
         }
 
         _wasStorageReady = storage.IsHealthy;
+        _ = storage.CanRead ? depooling.RecallAsync() : Task.CompletedTask; // proxies ask without /readyz
     }
 }
 

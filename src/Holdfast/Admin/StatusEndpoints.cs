@@ -28,7 +28,7 @@ internal static class StatusEndpoints
         {
             if (await AdminHttp.ReadAsync(context, AdminJson.Default.PoolRequest, """{"depooled": "network maintenance"} or {"depooled": null}""") is { } request)
             {
-                var problem = depooling.Set(request.Depooled is { } reason ? new Depooled(reason, time.GetUtcNow()) : null);
+                var problem = await depooling.SetAsync(request.Depooled is { } reason ? new Depooled(reason, time.GetUtcNow()) : null);
                 if (request.Depooled is { } why)
                 {
                     logger.Depooled(why);

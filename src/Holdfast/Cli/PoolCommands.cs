@@ -61,7 +61,7 @@ internal static class PoolCommands
         if (answer.NotKept is { } problem)
         {
             terminal.Error.MarkupLineInterpolated(
-                $"[yellow]warning:[/] only until the server restarts, because its folder cannot be written ({problem})."
+                $"[yellow]warning:[/] only until the server restarts, because this cannot be stored ({problem})."
             );
         }
 

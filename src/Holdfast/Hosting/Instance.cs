@@ -37,6 +37,11 @@ internal sealed class Instance : IDisposable
         Mover = new(options.Move, Intake.Of(options.Limits, options.Redis, store.WhyUnsupported), store, roster, time, logger);
         ProbeRead? routed = options.Move.From is null ? null : new(Mover.Store, Mover.ProbeKey, time, logger, stopping);
         StorageProbe probe = new(store, () => Mover.Health, engine.IsShared, routed, time, logger, stopping);
+        if (engine.IsShared)
+        {
+            front.Depooling.UseStorage(store, $"{Environment.MachineName}:{options.Service.ListenPort}", time);
+        }
+
         Health = new(options.RequireBackend, front.Depooling, probe, logger);
         Names = NameUpkeep.For(store.Capabilities, roster.ReadRows, time, logger);
         _sweeper = PageSweeper.For(store, time, logger);

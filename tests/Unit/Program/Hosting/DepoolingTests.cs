@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using Holdfast.Cli;
 using Holdfast.Configuration;
+using Holdfast.Engines;
+using Holdfast.Hosting;
+using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
 using Xunit;
 
@@ -65,6 +68,35 @@ public sealed class DepoolingTests : IDisposable
         await ReadyAsync(server, 503);
     }
 
+    [Fact]
+    public async Task Without_a_writable_folder_a_shared_storage_remembers_it()
+    {
+        _options.Admin.StateFolder = _folder.Write("file", "no folder");
+        MemoryStore store = new(TimeProvider.System);
+
+        Assert.Equal("ready", await StartAndPostAsync("""{"depooled": "row B moves"}"""));
+        Assert.Equal("depooled", await StartAndPostAsync("""{"depooled": null}"""));
+        Assert.Equal("ready", await StartAndPostAsync("""{"depooled": "again"}"""));
+
+        // Returns the first status of /readyz after the start.
+        async Task<string> StartAndPostAsync(string body)
+        {
+            await using HoldfastServer server = new(_options, new SharedEngine(store), TimeProvider.System, logOutput: new LogCapture());
+            await server.StartAsync(CancellationToken.None);
+            var status = "";
+            await Eventually.TrueAsync(
+                async () =>
+                {
+                    var answer = await RawClient.SendOnceAsync(server.Address, "GET", "/readyz", null, []);
+                    status = (string)JsonNode.Parse(answer.Text)!["status"]!;
+                    return status != "starting";
+                },
+                "the end of the start");
+            Assert.Null((await PostAsync(body))["notKept"]);
+            return status;
+        }
+    }
+
     private static Task ReadyAsync(TestServer server, int status) =>
         Eventually.TrueAsync(async () => (await server.SendAsync("GET", "/readyz")).Status == status, $"a /readyz with {status}");
 
@@ -73,5 +105,10 @@ public sealed class DepoolingTests : IDisposable
         using StringContent content = new(body);
         using var answer = await _operator.PostAsync(new Uri("http://localhost/admin/pool"), content);
         return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())!;
+    }
+
+    private sealed class SharedEngine(MemoryStore store) : TestEngine(() => store)
+    {
+        public override EngineCapabilities Capabilities => base.Capabilities with { IsShared = true };
     }
 }
