@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Messaging;
 using Holdfast.Move.Old;
@@ -26,7 +25,9 @@ internal sealed class Mover : IAsyncDisposable
     private readonly OldStore? _old;
     private readonly MovingStore _moving;
     private readonly MoveRecord _record;
+    private readonly MoveStart? _start;
     private readonly SourceWatch? _source;
+    private readonly DirectWriters? _writers;
     private readonly Copier? _copier;
     private readonly Departures _departures;
     private readonly RouteChoice _routes;
@@ -43,7 +44,9 @@ internal sealed class Mover : IAsyncDisposable
         _moving = new(store, _old, intake.DatabaseCount);
         _intake = intake.Into(_moving, roster);
         _record = new(store, Follow);
+        _start = _old is null ? null : new(_old, store, _record, _intake.DatabaseCount, options.Timeout);
         _source = _old is null ? null : new(_old, _record, time, logger);
+        _writers = _old is null ? null : new(_old, time);
         _copier = _old is null ? null : new(_record, _old, store, _intake, time);
         MoveContext context = new(options, _intake, store, _record, roster.ReadNames, time, logger);
         _departures = new(context);
@@ -112,8 +115,8 @@ internal sealed class Mover : IAsyncDisposable
         [.. _departures.Loops(), ("new bus", stopping => broker.FollowMoveOutAsync(SwitchedOut, stopping))];
 
     /// <inheritdoc cref="Departures.BeginAsync"/>
-    public Task MoveOutAsync(string secretUrl, bool replaces, CancellationToken cancellationToken) =>
-        _departures.BeginAsync(secretUrl, replaces, cancellationToken);
+    public Task MoveOutAsync(string url, bool replaces, CancellationToken cancellationToken) =>
+        _departures.BeginAsync(url, replaces, cancellationToken);
 
     /// <summary>Follows the state, and watches the old store, until the service stops.</summary>
     public async Task WatchAsync(CancellationToken stopping)
@@ -185,13 +188,14 @@ internal sealed class Mover : IAsyncDisposable
     }
 
     /// <summary>Makes the new store the truth for all instances, if it is not yet. The copy follows by itself.</summary>
+    /// <param name="isForced">True if the operator accepts that Redis has other writers, or may evict keys.</param>
     /// <exception cref="StoreFailedException">It cannot be done now.</exception>
-    public async Task FinishAsync(CancellationToken cancellationToken)
+    public async Task FinishAsync(bool isForced, CancellationToken cancellationToken)
     {
         var move = await _record.ReadAsync(cancellationToken);
         if (move is { IsMovingOut: true })
         {
-            await _departures.FinishAsync(cancellationToken);
+            await _departures.FinishAsync(isForced, cancellationToken);
             return;
         }
 
@@ -213,6 +217,7 @@ internal sealed class Mover : IAsyncDisposable
             await _record.UpdateAsync(state => state is null ? null : state with { }, cancellationToken);
             await _source!.FollowAsync(move, cancellationToken);
             await _source.NoteFieldTtlsAsync(cancellationToken);
+            await (isForced ? Task.CompletedTask : DemandNoDirectWriterAsync(cancellationToken));
             await _old!.FenceAsync();
             await ChangeOverAsync();
         }
@@ -266,7 +271,7 @@ internal sealed class Mover : IAsyncDisposable
                 await WatchOldStoreAsync(
                     _old,
                     _source!,
-                    move is { HasSource: true } ? move : await BeginAsync(_old, stopping),
+                    move is { HasSource: true } ? move : await _start!.BeginAsync(stopping),
                     stopping
                 );
             }
@@ -282,36 +287,16 @@ internal sealed class Mover : IAsyncDisposable
         }
     }
 
-    private async Task<MoveState> BeginAsync(OldStore old, CancellationToken stopping)
+    private async Task DemandNoDirectWriterAsync(CancellationToken cancellationToken)
     {
-        await old.DescribeAsync();
-        for (var database = 0; database < _intake.DatabaseCount && _store.Capabilities.Listing is { } listing; database++)
+        // The fence of another instance that finishes at the same time looks like a direct write.
+        if (await _writers!.WaitForQuietAsync(cancellationToken) is { } commands && !await _old!.IsFencedAsync())
         {
-            var (result, keys, _) = await listing.CountAsync(database, stopping);
-            if (result.IsOkOrThrow() && keys > 0)
-            {
-                throw new StoreFailedException(
-                    "a move needs an empty store, and this one has sessions. Choose an empty folder with --data, or an empty database. "
-                        + "To delete these sessions instead, start without --from and run 'holdfast sessions end-all'"
-                )
-                {
-                    IsPermanent = true,
-                };
-            }
+            throw new StoreFailedException(
+                $"nothing was switched, because another program still writes to {_old.Url} ({commands}), and its logins and logouts "
+                    + "would be lost. Point it at Holdfast: CLIENT LIST there shows its address. If it keeps no sessions there, add --force"
+            );
         }
-
-        MoveState first = new(
-            RandomNumberGenerator.GetHexString(16, lowercase: true),
-            old.Url.ToString(),
-            MovePhase.Forwarding,
-            _store.NowMs
-        )
-        {
-            Server = old.LastSeen,
-        };
-        return (
-            await _record.UpdateAsync(state => state is { HasSource: true } or { IsMovingOut: true } ? state : first, stopping)
-        )!;
     }
 
     private async Task WatchOldStoreAsync(OldStore old, SourceWatch source, MoveState move, CancellationToken stopping)
@@ -325,6 +310,7 @@ internal sealed class Mover : IAsyncDisposable
                     break;
                 case ForwardingRoute or RefusingRoute when move.Phase == MovePhase.Forwarding:
                     await source.FollowAsync(move, stopping);
+                    await _writers!.LookAsync();
                     break;
                 case CopyingRoute:
                     await source.GuardFenceAsync(move, stopping);

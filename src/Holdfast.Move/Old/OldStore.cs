@@ -21,6 +21,11 @@ internal sealed class OldStore(
 {
     private const int KeysPerPage = 250;
 
+    private const int KeysPerSearch = 2_000;
+
+    /// <summary>A Holdfast may be unable to list its keys, so nobody could find a fence by its prefix. It gets this key beside the fence.</summary>
+    private const string MarkerOfHoldfast = "holdfast:moved:away";
+
     private const string FenceText = "Holdfast has taken over these sessions.";
 
     /// <summary>The longest life of a cookie. Sessions that come over on use can need so long.</summary>
@@ -118,7 +123,7 @@ internal sealed class OldStore(
         }
 
         var fences = await CountFencesAsync(0);
-        var expiringFences = fences > 0 && (long)await ExecuteAsync(0, "TTL", Fence) > 0 ? 1 : 0;
+        var expiringFences = fences > 0 && (long)await ExecuteAsync(0, "TTL", Fence) > 0 ? fences : 0;
         return
         [
             .. info.Keyspace.Select(count =>
@@ -223,8 +228,33 @@ internal sealed class OldStore(
     /// <summary>A Redis gets the fence without a TTL, because hosted ones evict keys that have one. A Holdfast could add its default TTL.</summary>
     public async Task FenceAsync()
     {
-        object[] ttl = (await LookAsync()).Server.IsHoldfast ? ["EX", (long)s_fenceLife.TotalSeconds] : [];
-        await ExecuteAsync(0, "SET", [Fence, FenceText, .. ttl]);
+        if (!(await LookAsync()).Server.IsHoldfast)
+        {
+            await ExecuteAsync(0, "SET", Fence, FenceText);
+            return;
+        }
+
+        await ExecuteAsync(0, "SET", MarkerOfHoldfast, FenceText, "EX", (long)s_fenceLife.TotalSeconds);
+        await ExecuteAsync(0, "SET", Fence, FenceText, "EX", (long)s_fenceLife.TotalSeconds);
+    }
+
+    /// <summary>Returns a key that an earlier move has left when it switched away from this store, or null.</summary>
+    public async Task<string?> FindMarkerAsync()
+    {
+        if ((await DescribeAsync()).IsHoldfast)
+        {
+            return await HasMarkerOfHoldfastAsync() ? MarkerOfHoldfast : null;
+        }
+
+        // The pattern has the form of a move's id, so it matches no key of a client, which could be a credential.
+        var pattern = $"holdfast:moved:{string.Concat(Enumerable.Repeat("[0-9a-f]", 16))}";
+        var page = await ExecuteAsync(0, "SCAN", 0, "MATCH", pattern, "COUNT", KeysPerSearch);
+        while (page[1].Length == 0 && CursorOf(page) != 0)
+        {
+            page = await ExecuteAsync(0, "SCAN", CursorOf(page), "MATCH", pattern, "COUNT", KeysPerSearch);
+        }
+
+        return page[1].Length == 0 ? null : (string?)page[1][0];
     }
 
     /// <summary>For a fence that a Redis has evicted.</summary>
@@ -266,7 +296,7 @@ internal sealed class OldStore(
 
         var own = Encoding.UTF8.GetBytes(Ledger ?? Fence);
         var names = ((byte[][])reply[1]!).Where(name =>
-            Ledger is null ? !name.SequenceEqual(own) : !name.AsSpan().StartsWith(own)
+            Ledger is null ? !name.SequenceEqual(own) && !Ascii.Equals(name, MarkerOfHoldfast) : !name.AsSpan().StartsWith(own)
         );
         return new([.. names], CursorOf(reply), server.IsHoldfast ? (long)reply[2] : 0);
     }
@@ -281,8 +311,8 @@ internal sealed class OldStore(
             _clock.ToNew((long)entry[1]),
             (byte[])entry[2]!
         ));
-        var fence = SealedEntry.NameOf(new SessionKey(Encoding.UTF8.GetBytes(Fence)));
-        return new(WriteResult.Ok, [.. entries.Where(entry => !entry.Name.SequenceEqual(fence))], CursorOf(reply));
+        var own = Array.ConvertAll([Fence, MarkerOfHoldfast], key => SealedEntry.NameOf(new SessionKey(Encoding.UTF8.GetBytes(key))));
+        return new(WriteResult.Ok, [.. entries.Where(entry => !own.Any(name => entry.Name.SequenceEqual(name)))], CursorOf(reply));
     }
 
     /// <summary>Returns the next encrypted pages of a collection whose root <see cref="ExportAsync"/> has returned.</summary>
@@ -317,7 +347,11 @@ internal sealed class OldStore(
 
     private StoreFailedException PrimaryChanged() => new($"{Name} has just restarted or changed its primary");
 
-    private async Task<int> CountFencesAsync(int database) => database == 0 && await IsFencedAsync() ? 1 : 0;
+    private async Task<int> CountFencesAsync(int database) =>
+        database == 0 ? (await IsFencedAsync() ? 1 : 0) + (await HasMarkerOfHoldfastAsync() ? 1 : 0) : 0;
+
+    private async Task<bool> HasMarkerOfHoldfastAsync() =>
+        (await DescribeAsync()).IsHoldfast && await (await ConnectAsync()).ExistsAsync(MarkerOfHoldfast);
 
     private async Task<RedisResult> ExecuteAsync(int database, string command, params object[] arguments) =>
         await (await _primary.GetAsync()).Connection.ExecuteAsync(database, command, arguments);
@@ -366,11 +400,4 @@ internal sealed class OldStore(
     }
 
     private sealed record Introduction(CheckedPrimary Primary, IOldEntries Entries);
-}
-
-/// <param name="Cursor">For the next page; 0 after the last one.</param>
-/// <param name="Unlisted">Entries that were passed over, because their keys are not stored; null if their number is unknown.</param>
-internal sealed record OldPage(IReadOnlyList<byte[]> Names, long Cursor, long? Unlisted)
-{
-    public bool IsComplete => Unlisted == 0;
 }

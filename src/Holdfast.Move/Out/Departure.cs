@@ -215,7 +215,7 @@ internal sealed class Departure : IAsyncDisposable
     }
 
     /// <summary>Makes Redis the source of truth for all instances, if it is not yet. The hand-over follows by itself.</summary>
-    public async Task FinishAsync(CancellationToken cancellationToken)
+    public async Task FinishAsync(bool isForced, CancellationToken cancellationToken)
     {
         if (await _record.HasSwitchedAsync())
         {
@@ -243,6 +243,13 @@ internal sealed class Departure : IAsyncDisposable
             throw new StoreFailedException(
                 $"nothing was switched, because only a complete copy shows that the sessions fit into {_redis.Name}. "
                     + "Wait for 'holdfast move status' to show one. If Redis evicts keys, raise its maxmemory"
+            );
+        }
+
+        if (!isForced && DepartureReport.FindLosses(_record.Current).ToList() is [_, ..] losses)
+        {
+            throw new StoreFailedException(
+                $"nothing was switched, because {string.Join(". Also, ", losses)}. To switch all the same, add --force"
             );
         }
 

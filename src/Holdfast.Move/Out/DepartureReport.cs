@@ -7,6 +7,10 @@ namespace Holdfast.Move.Out;
 /// <summary>Puts the state of a move out into sentences for an operator.</summary>
 internal static class DepartureReport
 {
+    public const string PasswordInUrl =
+        "the URL has a password, which anybody with Holdfast's data or a backup could read. Put the password into a file, "
+        + "name that file in move.password_file, restart each instance, and give the URL without the password";
+
     public static string? DescribeOutage(string? outage) =>
         outage is null ? null : $"{outage}. If Redis has a new address, run 'holdfast move out' with the new URL";
 
@@ -53,6 +57,22 @@ internal static class DepartureReport
         if (redis.CanEvict)
         {
             yield return "Redis evicts keys when it is full, which logs users out: set 'maxmemory-policy noeviction' there.";
+        }
+    }
+
+    /// <summary>How a switch to Redis would lose writes, each with its remedy.</summary>
+    public static IEnumerable<string> FindLosses(DepartureState state)
+    {
+        if (state.Evictions is { CanEvict: true })
+        {
+            yield return "Redis evicts keys when it is full, which logs users out: set 'maxmemory-policy noeviction' there";
+        }
+
+        if (state.LastSweep is { Foreign: > 0 and var foreign })
+        {
+            yield return Invariant($"another program has written {foreign:N0} of the keys in Redis. ")
+                + "If that is a web server, its logins and logouts would be overwritten: point it back at Holdfast, "
+                + "run 'holdfast move abandon', and begin again with an empty Redis";
         }
     }
 
@@ -150,6 +170,7 @@ internal static class DepartureReport
                 + "A logout from just before 'move finish' may be undone. 'holdfast sessions end-all' logs everybody out.";
         }
 
+        // Releases up to 0.7.0 accepted such a URL.
         if (RedisUrl.Parse(state.SecretUrl!).Password is not null)
         {
             yield return "The password of Redis is in Holdfast's storage and backups, because the URL has it. "

@@ -83,6 +83,11 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
     {
         var url = RedisUrl.TryParse(secretUrl, out var mistake)
             ?? throw new StoreFailedException(mistake ?? "the URL of the Redis is missing");
+        if (url.Password is not null)
+        {
+            throw new StoreFailedException(DepartureReport.PasswordInUrl);
+        }
+
         var move = await context.Record.ReadAsync(cancellationToken);
         if (move is { Phase: not MovePhase.Done } || (move is not { HasSource: true } && context.Options.From is not null))
         {
@@ -118,7 +123,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
     }
 
     /// <inheritdoc cref="Departure.FinishAsync"/>
-    public async Task FinishAsync(CancellationToken cancellationToken)
+    public async Task FinishAsync(bool isForced, CancellationToken cancellationToken)
     {
         // A Redis that has just come back needs a moment. A sweep that fails is no obstacle, because keys are also handed over on use.
         for (
@@ -136,7 +141,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
             await Task.Delay(s_pause, context.Time, cancellationToken);
         }
 
-        await Demand().FinishAsync(cancellationToken);
+        await Demand().FinishAsync(isForced, cancellationToken);
     }
 
     /// <summary>Before the switch, this deletes the copy. Afterwards it gives up the sessions that Redis lacks.</summary>
@@ -178,7 +183,7 @@ internal sealed class Departures(MoveContext context) : IAsyncDisposable
 
     private static TaskCompletionSource<Departure> NewSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>For a new password, a promoted replica, or a Redis that has restarted at another address.</summary>
+    /// <summary>For another user, a promoted replica, or a Redis that has restarted at another address.</summary>
     private async Task ChangeUrlAsync(DepartureState state, string target, string secretUrl, bool replaces)
     {
         await using var trial = Open(Changed(state));

@@ -4,7 +4,7 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Admin;
 
-/// <param name="Url">It may have a password.</param>
+/// <param name="Url">The address of the Redis.</param>
 /// <param name="Replace">The option <c>--replace</c>.</param>
 internal sealed record MoveOutRequest(string Url, bool Replace = false);
 
@@ -14,12 +14,13 @@ internal static class MoveEndpoints
     public const string Path = "/admin/move";
     public const string OutPath = "/admin/move/out";
     public const string FinishPath = "/admin/move/finish";
+    public const string ForceQuery = "?force=true";
     public const string AbandonPath = "/admin/move/abandon";
 
     public static IEnumerable<AdminEndpoint> Create(Mover mover) =>
         [
             new("GET", Path, context => AnswerAsync(context, mover, _ => Task.CompletedTask)),
-            new("POST", FinishPath, context => AnswerAsync(context, mover, mover.FinishAsync)),
+            new("POST", FinishPath, context => AnswerAsync(context, mover, token => mover.FinishAsync(context.Request.QueryString.Value == ForceQuery, token))),
             new("POST", AbandonPath, context => AnswerAsync(context, mover.AbandonAsync)),
             new("POST", OutPath, context => MoveOutAsync(context, mover)),
         ];

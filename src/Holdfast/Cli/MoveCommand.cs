@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Move;
+using Holdfast.Move.Out;
 using Spectre.Console;
 using static System.FormattableString;
 
@@ -53,7 +54,7 @@ internal static class MoveCommand
         {
             Description =
                 "An empty Redis or Valkey, such as redis://new:6379. With -, the URL is read from standard input. "
-                + "Holdfast stores the URL with its data, so keep the password in move.password_file.",
+                + "The URL must have no password: that belongs in move.password_file.",
         };
         Option<bool> replace = new("--replace")
         {
@@ -70,9 +71,9 @@ internal static class MoveCommand
             var text = parsed.GetRequiredValue(url) is not "-" and var given
                 ? given
                 : await terminal.ReadSecretAsync("URL (not shown): ", MaxUrlLength, cancellation);
-            if (RedisUrl.TryParse(text, out var mistake) is null)
+            if (RedisUrl.TryParse(text, out var mistake) is not { Password: null })
             {
-                return terminal.Fail($"{mistake}.", ExitCode.BadConfiguration);
+                return terminal.Fail($"{mistake ?? DepartureReport.PasswordInUrl}.", ExitCode.BadConfiguration);
             }
 
             var json = AdminJson.Default;
@@ -118,16 +119,22 @@ internal static class MoveCommand
             "Waits up to this time, even if the server restarts. Without it, waits as long as the copy makes progress. "
                 + "Exits with 75 if the move is not done."
         );
+        Option<bool> force = new("--force")
+        {
+            Description = "Switches even if another program writes to Redis, or if the Redis of a move out may evict keys.",
+        };
         Command finish = new(
             "finish",
             "Switches to the new store, and copies the remaining sessions. Afterwards there is no way back."
         )
         {
             wait,
+            force,
         };
         return AdminListener.Attach(terminal, finish, changes: true, async (listener, parsed, cancellation) =>
         {
-            var move = await AskAsync(listener, HttpMethod.Post, MoveEndpoints.FinishPath, cancellation);
+            var path = MoveEndpoints.FinishPath + (parsed.GetValue(force) ? MoveEndpoints.ForceQuery : "");
+            var move = await AskAsync(listener, HttpMethod.Post, path, cancellation);
             var time = parsed.GetResult(wait) is null ? (TimeSpan?)null : parsed.GetValue(wait);
             try
             {

@@ -45,7 +45,7 @@ public sealed class EvictingTargetTests : IAsyncLifetime
             await Redis.AskAsync($"PROVIDER SET maxmemory {Regex.Match(refusal, @"maxmemory to (\d+) MiB").Groups[1]}mb")
         );
         await holdfast.MoveOutAsync(_redis);
-        await holdfast.FinishAsync();
+        await holdfast.MoveAsync(0, "finish", "--force", "--wait", "1h");
         Assert.Equal(8000, await Redis.AskNumberAsync("DBSIZE"));
         Assert.Contains("evicted_keys:0\r", await Redis.AskAsync("INFO stats"));
 
@@ -246,7 +246,7 @@ public sealed class EvictingTargetTests : IAsyncLifetime
             "the copy"
         );
         await Redis.AskAsync("ACL SETUSER default -scan");
-        await holdfast.MoveAsync(75, "finish");
+        await holdfast.MoveAsync(75, "finish", "--force");
     }
 
     private async Task<string> FindLedgerAsync() => (await Redis.AskAsync("KEYS holdfast:*")).Split("\r\n")[2];

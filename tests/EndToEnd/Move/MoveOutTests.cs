@@ -214,6 +214,7 @@ public sealed class MoveOutTests : IAsyncLifetime
             "a warning"
         );
 
+        Assert.Contains("another program has written 1 of the keys", await holdfast.MoveAsync(1, "finish"));
         Assert.Contains("Their copies are deleted", await holdfast.MoveAsync(0, "abandon"));
         Assert.Equal($"*1\r\n{Bulk("foreign")}", await Redis.AskAsync("KEYS *"));
         await Redis.AskAsync("FLUSHDB");
@@ -228,15 +229,16 @@ public sealed class MoveOutTests : IAsyncLifetime
     public async Task A_site_that_has_moved_in_leaves_for_a_Redis_whose_password_changes()
     {
         using var old = await RealRedis.StartAsync();
-        await old.Address.AskAsync("SET ada in");
+        await old.Address.AskAsync("SET ada in", "ACL SETUSER default >secret-1 >secret-2");
         await Redis.AskAsync("CONFIG SET requirepass secret-1");
-        await using var holdfast = await StartEmbeddedAsync(_folder, old.Address, Listing(_folder));
+        var password = ("HOLDFAST__MOVE__PASSWORD_FILE", _folder.Write("password", "secret-1"));
+        await using var holdfast = await StartEmbeddedAsync(_folder, old.Address, Listing(_folder), password);
         Assert.Contains("has not ended", await holdfast.MoveOutAsync(_redis, exitCode: 1));
         await holdfast.FinishAsync();
 
-        var output = await holdfast.MoveAsync(0, "out", $"redis://:secret-1@{Redis.Authority}") + await holdfast.FinishAsync();
+        var output = await holdfast.MoveOutAsync(_redis) + await holdfast.FinishAsync();
+        _folder.Write("password", "secret-2");
         await Redis.AskAsync("AUTH secret-1", "CONFIG SET requirepass secret-2", "CLIENT KILL TYPE normal");
-        output += await holdfast.MoveAsync(0, "out", $"redis://:secret-2@{Redis.Authority}");
 
         Assert.Equal(Bulk("in"), await holdfast.Redis!.AskAsync("GET ada"));
         Assert.Contains("is another Redis", await holdfast.MoveOutAsync(old, exitCode: 1));

@@ -15,10 +15,8 @@ public sealed class MovePasswordTests
 {
     private const string Password = "secret-of-redis";
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Only_a_password_in_the_URL_of_a_move_out_is_stored_and_the_operator_learns_that(bool isInUrl)
+    [Fact]
+    public async Task No_password_is_stored_because_a_move_out_refuses_one_in_its_URL()
     {
         using TemporaryFolder folder = new();
         using var old = await RealRedis.StartAsync();
@@ -31,7 +29,7 @@ public sealed class MovePasswordTests
             HoldfastProcess.LongMoveTimeout,
             ("HOLDFAST__MOVE__PASSWORD_FILE", folder.Write("password", Password)),
         ];
-        var login = isInUrl ? $":{Password}@" : "";
+        var login = $":{Password}@";
         await using (var arriving = await StartEmbeddedAsync(folder, $"redis://{login}{old.Address.Authority}", settings))
         {
             await arriving.FinishAsync();
@@ -40,8 +38,10 @@ public sealed class MovePasswordTests
         Assert.False(await HasPasswordAsync(folder.Combine("data"), old));
         await using (var leaving = await StartEmbeddedAsync(folder, from: null, settings))
         {
-            var output = await leaving.MoveAsync(0, "out", $"redis://{login}{next.Address.Authority}");
-            Assert.Equal(isInUrl, output.Contains("Set move.password_file", StringComparison.Ordinal));
+            var refusal = await leaving.MoveAsync(78, "out", $"redis://{login}{next.Address.Authority}");
+            Assert.Contains("move.password_file", refusal);
+            Assert.DoesNotContain(Password, refusal);
+            await leaving.MoveOutAsync(next);
             Assert.DoesNotContain("move: has no effect", leaving.Output);
             await next.Address.UntilReplyAsync(Bulk("in"), $"AUTH {Password}", "GET ada");
             Assert.Equal(0, (await leaving.RunAsync("backup", folder.Combine("backup"))).ExitCode);
@@ -52,8 +52,8 @@ public sealed class MovePasswordTests
             ["restore", "backup", "--data", "restored"]
         );
         Assert.True(exitCode == 0, error);
-        Assert.Equal(isInUrl, await HasPasswordAsync(folder.Combine("data"), next));
-        Assert.Equal(isInUrl, await HasPasswordAsync(folder.Combine("restored"), next));
+        Assert.False(await HasPasswordAsync(folder.Combine("data"), next));
+        Assert.False(await HasPasswordAsync(folder.Combine("restored"), next));
     }
 
     /// <summary>The state of the move is encrypted, but its key is no secret.</summary>

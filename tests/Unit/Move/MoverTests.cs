@@ -40,7 +40,7 @@ public sealed class MoverTests : IAsyncLifetime
     public async Task Neither_a_read_nor_the_copy_undoes_a_change_since_the_change_over()
     {
         await using var instance = await StartAsync(_store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
 
         await instance.PutAsync("written", "new");
         await instance.PutAsync("ended", "new", endsAtMs: 1);
@@ -66,7 +66,7 @@ public sealed class MoverTests : IAsyncLifetime
     public async Task A_list_during_the_copy_has_the_keys_of_both_stores()
     {
         await using var instance = await StartAsync(_store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await instance.CommitAsync(new(ChangeKind.Delete, KeyOf("deleted")));
         await instance.PutAsync("fresh", "new");
 
@@ -79,7 +79,7 @@ public sealed class MoverTests : IAsyncLifetime
     public async Task A_copier_that_wakes_after_the_end_revives_nothing()
     {
         await using var instance = await StartAsync(_store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         using MoveRecord record = new(_store, _ => { });
         var move = (await record.ReadAsync(default))!;
         await instance.CopyUntilAsync(state => state.Phase == MovePhase.Done);
@@ -104,7 +104,7 @@ public sealed class MoverTests : IAsyncLifetime
         await using var first = await StartAsync(_store, _old);
         await using var second = await StartAsync(_store, _old);
 
-        await first.Mover.FinishAsync(default);
+        await first.Mover.FinishAsync(isForced: false, default);
         await first.PutAsync("written", "new");
         await second.CommitAsync(new(ChangeKind.Delete, KeyOf("deleted")));
 
@@ -140,14 +140,14 @@ public sealed class MoverTests : IAsyncLifetime
         await using var instance = await StartAsync(_store, other);
 
         Assert.Equal(Error, await instance.ReadAsync("untouched"));
-        await Assert.ThrowsAsync<StoreFailedException>(() => instance.Mover.FinishAsync(default));
+        await Assert.ThrowsAsync<StoreFailedException>(() => instance.Mover.FinishAsync(isForced: false, default));
     }
 
     [Fact]
     public async Task An_old_store_that_loses_its_data_after_the_change_over_gives_errors_and_ends_no_move()
     {
         await using var instance = await StartAsync(_store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await using var client = await _old.ConnectAsync();
 
         await client.AskAsync("FLUSHALL");
@@ -163,7 +163,7 @@ public sealed class MoverTests : IAsyncLifetime
     {
         await using (var first = await StartAsync(_store, _old))
         {
-            await first.Mover.FinishAsync(default);
+            await first.Mover.FinishAsync(isForced: false, default);
             await using var client = await _old.ConnectAsync();
             await client.AskAsync("DEL", "deleted");
             await first.CopyUntilAsync(move => move is { IsWrittenByOthers: true, Phase: MovePhase.Done });
@@ -194,7 +194,7 @@ public sealed class MoverTests : IAsyncLifetime
     public async Task A_state_that_gets_lost_after_the_change_over_is_written_again()
     {
         await using var instance = await StartAsync(_store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await instance.PutAsync("written", "new");
         using MoveRecord record = new(_store, _ => { });
 
@@ -212,7 +212,7 @@ public sealed class MoverTests : IAsyncLifetime
         await client.AskAsync("MSET", "used", "old", "idle", "old");
         await using var instance = await StartAsync(_store, old);
 
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await instance.CopyUntilAsync(move => move.WaitsForUse);
 
         Assert.Contains("has 2 sessions that it cannot list", instance.Mover.Describe().Summary);
@@ -233,7 +233,7 @@ public sealed class MoverTests : IAsyncLifetime
         Assert.Equal("old", await instance.ReadAsync("high", 19));
         await instance.CommitAsync(new(ChangeKind.Flush, KeyOf("", 31)));
 
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await instance.CopyUntilAsync(move => move.Phase == MovePhase.Done);
 
         Assert.Equal("old", await instance.ReadAsync("high", 19));
@@ -246,7 +246,7 @@ public sealed class MoverTests : IAsyncLifetime
     {
         FillingStore store = new(_store);
         await using var instance = await StartAsync(store, _old);
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         store.IsFull = true;
         var read = await instance.Mover.Store.ReadAsync(KeyOf("deleted"), default);
         using var value = read.Entry!.Value.Value;

@@ -115,7 +115,7 @@ public sealed class RecordFamilyTests
         await using var instance = await MovingInstance.StartAsync(store, old);
 
         await AssertOwnAsync();
-        await instance.Mover.FinishAsync(default);
+        await instance.Mover.FinishAsync(isForced: false, default);
         await AssertOwnAsync();
         await instance.CopyUntilAsync(move => move.Phase == MovePhase.Done);
         await AssertOwnAsync();

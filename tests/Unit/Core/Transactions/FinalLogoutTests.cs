@@ -77,6 +77,13 @@ public sealed class FinalLogoutTests
     public Task A_counter_or_a_list_is_no_session_even_under_the_prefix(string writes, string replies) =>
         AssertAsync("SET s:1 in; DEL s:1", writes, replies, dropped: 0);
 
+    [Theory]
+    [InlineData("SADD from item; SMOVE from s:1 item; SMEMBERS s:1", ":1; :1; *1 $4 item")]
+    [InlineData("RPUSH from item; LMOVE from s:1 LEFT LEFT; LRANGE s:1 0 -1", ":1; $4 item; *1 $4 item")]
+    [InlineData("RPUSH from item; RPOPLPUSH from s:1; LRANGE s:1 0 -1", ":1; $4 item; *1 $4 item")]
+    public Task An_item_that_moves_onto_a_tombstone_is_kept(string writes, string replies) =>
+        AssertAsync("SET s:1 in; DEL s:1", writes, replies, dropped: 0);
+
     [Fact]
     public Task A_write_that_needs_the_key_finds_none() => AssertAsync("SET s:1 in; DEL s:1", "SET s:1 v XX", "$-1", dropped: 0);
 
