@@ -9,6 +9,8 @@ namespace Holdfast.Move;
 /// <summary>Begins a move in, unless that would hide sessions or undo logouts. One thread at a time may call it.</summary>
 internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord record, int databaseCount, TimeSpan timeout)
 {
+    private const int KeysPerPage = 2_000;
+
     /// <summary>The marker that has stopped the last attempt. While it exists, the old store need not be scanned again.</summary>
     private string? _marker;
 
@@ -40,6 +42,24 @@ internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord reco
         )!;
     }
 
+    private static async Task<string?> ScanForFenceAsync(OldConnection redis)
+    {
+        // The pattern has the exact form of a fence. So the message quotes no key of a client, which could be a credential.
+        var pattern = $"holdfast:moved:{string.Concat(Enumerable.Repeat("[0-9a-f]", 16))}";
+        var cursor = "0";
+        do
+        {
+            var page = await redis.ExecuteAsync(0, "SCAN", cursor, "MATCH", pattern, "COUNT", KeysPerPage);
+            if (page[1].Length > 0)
+            {
+                return (string?)page[1][0];
+            }
+
+            cursor = (string)page[0]!;
+        } while (cursor != "0");
+        return null;
+    }
+
     private async Task DemandEmptyStoreAsync(CancellationToken stopping)
     {
         for (var database = 0; database < databaseCount && store.Capabilities.Listing is { } listing; database++)
@@ -61,9 +81,15 @@ internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord reco
     /// <summary>A store from which a move has switched away has missed all logouts since then.</summary>
     private async Task DemandUnmovedSourceAsync()
     {
-        if (_marker is null || !await (await old.ConnectAsync()).ExistsAsync(_marker))
+        var (connection, isHoldfast) = (await old.ConnectAsync(), (await old.DescribeAsync()).IsHoldfast);
+        var likely = isHoldfast ? OldStore.MarkerOfHoldfast : _marker;
+        if (likely is not null && await connection.ExistsAsync(likely))
         {
-            _marker = await old.FindMarkerAsync();
+            _marker = likely;
+        }
+        else
+        {
+            _marker = isHoldfast ? null : await ScanForFenceAsync(connection);
         }
 
         if (_marker is not null)

@@ -19,12 +19,10 @@ internal sealed class OldStore(
     bool isTarget = false
 ) : IAsyncDisposable
 {
-    private const int KeysPerPage = 250;
-
-    private const int KeysPerSearch = 2_000;
-
     /// <summary>A Holdfast may be unable to list its keys, so nobody could find a fence by its prefix. It gets this key beside the fence.</summary>
-    private const string MarkerOfHoldfast = "holdfast:moved:away";
+    public const string MarkerOfHoldfast = "holdfast:moved:away";
+
+    private const int KeysPerPage = 250;
 
     private const string FenceText = "Holdfast has taken over these sessions.";
 
@@ -236,25 +234,6 @@ internal sealed class OldStore(
 
         await ExecuteAsync(0, "SET", MarkerOfHoldfast, FenceText, "EX", (long)s_fenceLife.TotalSeconds);
         await ExecuteAsync(0, "SET", Fence, FenceText, "EX", (long)s_fenceLife.TotalSeconds);
-    }
-
-    /// <summary>Returns a key that an earlier move has left when it switched away from this store, or null.</summary>
-    public async Task<string?> FindMarkerAsync()
-    {
-        if ((await DescribeAsync()).IsHoldfast)
-        {
-            return await HasMarkerOfHoldfastAsync() ? MarkerOfHoldfast : null;
-        }
-
-        // The pattern has the form of a move's id, so it matches no key of a client, which could be a credential.
-        var pattern = $"holdfast:moved:{string.Concat(Enumerable.Repeat("[0-9a-f]", 16))}";
-        var page = await ExecuteAsync(0, "SCAN", 0, "MATCH", pattern, "COUNT", KeysPerSearch);
-        while (page[1].Length == 0 && CursorOf(page) != 0)
-        {
-            page = await ExecuteAsync(0, "SCAN", CursorOf(page), "MATCH", pattern, "COUNT", KeysPerSearch);
-        }
-
-        return page[1].Length == 0 ? null : (string?)page[1][0];
     }
 
     /// <summary>For a fence that a Redis has evicted.</summary>

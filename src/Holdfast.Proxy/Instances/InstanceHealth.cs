@@ -1,4 +1,5 @@
 using Holdfast.Health;
+using Holdfast.Records;
 using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
@@ -28,6 +29,9 @@ internal sealed class InstanceHealth
 
     /// <summary>The last answer; null before the first.</summary>
     public InstanceReport? Report { get; private set; }
+
+    /// <summary>The storage in <see cref="Report"/>; null if that names none.</summary>
+    public StorageIdentity? Storage { get; private set; }
 
     /// <summary>Why the last probe has failed; null if it has not.</summary>
     public string? Problem { get; private set; }
@@ -64,6 +68,7 @@ internal sealed class InstanceHealth
 
         ProvenAt = report.CanRead ? _askedAt ?? now : ProvenAt;
         (Report, Problem, _askedAt) = (report, null, null);
+        Storage = report.Storage is null ? null : StorageIdentity.Parse(report.Storage);
         (HasSaidGoodbye, IsOtherServer, _handshakesFailSince) = (false, false, null);
         _roundTrip.Add(roundTrip);
     }

@@ -1,5 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Proxy.Links;
+using Holdfast.Records;
 using Holdfast.Resp.Proxying;
 using Holdfast.Threading;
 
@@ -29,6 +30,13 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     public long Ejections => Interlocked.Read(ref _ejections);
 
     public InstanceNames Names => names;
+
+    /// <summary>The storage that has the sessions; null until an instance has named one. Set it only before the pool runs.</summary>
+    public StorageIdentity? Storage
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Returns the instance in the best state. The one with fewer clients wins a tie. Null if no instance takes commands.</summary>
     public Instance? Choose(Func<Instance, bool>? isAllowed = null)
@@ -160,7 +168,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     {
         var all = _all;
         var healths = Array.ConvertAll(all, one => one.Health);
-        StorageChoice.Judge(healths, _now);
+        Storage = StorageChoice.Judge(healths, Storage, _now, time.GetUtcNow().ToUnixTimeMilliseconds());
         LoginChoice.Judge(healths, _now);
         foreach (var one in all)
         {

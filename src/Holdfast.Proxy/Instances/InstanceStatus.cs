@@ -61,9 +61,11 @@ internal sealed record InstanceStatus(
             InstanceState.Refused when health.Membership.Verdict is not (Verdict.OtherStorage or Verdict.Copy) =>
                 "it serves clients without a password or token, and another instance does not. "
                     + "Give all instances the same redis.password and access.file. An instance that is down counts until you remove it from proxy.to",
+            InstanceState.Refused when health.Membership.Verdict == Verdict.Copy =>
+                "it has a copy of the storage, and not that of the other instances. Remove it from proxy.to, or give it their storage",
             InstanceState.Refused =>
-                $"it has {(health.Membership.Verdict == Verdict.Copy ? "a copy of the storage, and not that" : "another storage than that")} of the other instances. "
-                    + "Remove it from proxy.to, or give it their storage",
+                "it has another storage than the one with the sessions, so it would log all users out. Check its volume and its storage "
+                    + "settings. If the new storage is what you want, run 'holdfast accept-storage' on its machine",
         };
 
     private static string? FindLimits(InstanceReport report) =>

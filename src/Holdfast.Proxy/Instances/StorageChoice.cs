@@ -1,11 +1,13 @@
+using Holdfast.Records;
 using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Decides which instances share the proxy's storage. A user whose pages went to two storages would be logged out. It does no I/O.</summary>
 /// <remarks>
-/// The first instance of <c>proxy.to</c> that answers sets the storage. Another one needs the same id. A copy has that too, so the two must
-/// also find each other in their lists of peers. While no admitted instance can read, the id is enough, and the check follows later.
+/// The first instance of <c>proxy.to</c> that answers sets the storage, and only an operator can replace it. Another instance, and the same one
+/// after a restart, needs the same id. A copy has that too, so two instances must also find each other in their lists of peers. While no admitted
+/// instance can read, the id is enough, and the check follows later.
 /// </remarks>
 internal static class StorageChoice
 {
@@ -16,19 +18,43 @@ internal static class StorageChoice
     private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(10);
 
     /// <param name="all">In the order of <c>proxy.to</c>.</param>
+    /// <param name="known">The storage that the proxy has used so far; null for none.</param>
     /// <param name="now">The time since the start of the proxy.</param>
-    public static void Judge(IReadOnlyList<InstanceHealth> all, TimeSpan now)
+    /// <param name="wallClockMs">Tells the age of an operator's acceptance.</param>
+    /// <returns>The storage that the proxy uses from now on.</returns>
+    public static StorageIdentity? Judge(IReadOnlyList<InstanceHealth> all, StorageIdentity? known, TimeSpan now, long wallClockMs)
     {
         foreach (var one in all)
         {
-            Follow(one.Membership, one.Report);
+            Follow(one);
         }
 
+        if (known is not null && all.FirstOrDefault(one => one.Storage?.Replaces(known, wallClockMs) is true) is { } accepted)
+        {
+            known = accepted.Storage;
+            foreach (var replaced in all.Where(one => one.Storage?.Id != accepted.Storage!.Id))
+            {
+                (replaced.Membership.Verdict, replaced.Membership.AdmittedStorage) = (Verdict.Pending, null);
+            }
+        }
+
+        Admit(all, known, now);
+        var used = all.Where(one => one is { Membership.Verdict: Verdict.Shares, Problem: null, Storage: not null })
+            .Select(one => one.Storage!)
+            .ToList();
+        return used.Exists(storage => storage.Id == known?.Id)
+            ? used.Prepend(known!).Where(storage => storage.Id == known!.Id).MaxBy(storage => storage.AcceptedAtMs)
+            : used.FirstOrDefault() ?? known;
+    }
+
+    private static void Admit(IReadOnlyList<InstanceHealth> all, StorageIdentity? known, TimeSpan now)
+    {
         foreach (var one in all)
         {
             if (
                 one is { Problem: null, Report: null or { Storage: null, CanRead: false } }
                 && now < FirstAnswers
+                && known is null
                 && all.All(other => other.Membership.AdmittedStorage is null)
             )
             {
@@ -44,8 +70,8 @@ internal static class StorageChoice
             if (one.Report is { } report && membership.Verdict != Verdict.Shares)
             {
                 membership.Group = witnesses is [var witness, ..] ? witness.Membership.Group : NextGroup(all);
-                membership.Verdict = Decide(one, report, all, witnesses, now);
-                Follow(membership, report);
+                membership.Verdict = Decide(one, report, all, known, witnesses, now);
+                Follow(one);
             }
         }
     }
@@ -60,15 +86,16 @@ internal static class StorageChoice
     private static int NextGroup(IReadOnlyList<InstanceHealth> all) =>
         1 + all.Max(one => one.Membership.Verdict == Verdict.Shares ? one.Membership.Group : 0);
 
-    /// <summary>An admitted process stays so if its id changes, as it does when an operator ends all sessions on some storages.</summary>
-    private static void Follow(Membership membership, InstanceReport? report)
+    /// <summary>An admitted process stays so if its id changes, as when two instances give a new storage its id at the same time.</summary>
+    private static void Follow(InstanceHealth instance)
     {
+        var (membership, report) = (instance.Membership, instance.Report);
         if (report?.Process != membership.Process)
         {
             (membership.Process, membership.Verdict, membership.Since) = (report?.Process, Verdict.Pending, null);
         }
 
-        if (report?.Storage is { } storage)
+        if (instance.Storage?.Id is { } storage)
         {
             membership.AdmittedStorage =
                 membership.Verdict == Verdict.Shares || storage == membership.AdmittedStorage ? storage : null;
@@ -79,18 +106,22 @@ internal static class StorageChoice
         InstanceHealth candidate,
         InstanceReport report,
         IReadOnlyList<InstanceHealth> all,
+        StorageIdentity? known,
         List<InstanceHealth> witnesses,
         TimeSpan now
     )
     {
         var membership = candidate.Membership;
-        if (report.Storage is null)
+        if (candidate.Storage?.Id is not { } id)
         {
-            return report.CanRead ? Verdict.Unchecked : membership.Verdict;
+            // An instance that can read would have found the id of the known storage.
+            return !report.CanRead ? membership.Verdict
+                : known is null || report.IsOldRelease ? Verdict.Unchecked
+                : Verdict.OtherStorage;
         }
 
         var admitted = all.Select(one => one.Membership.AdmittedStorage).OfType<string>().ToList();
-        if (admitted.Count > 0 && !admitted.Contains(report.Storage))
+        if ((known is not null || admitted.Count > 0) && id != known?.Id && !admitted.Contains(id))
         {
             return Verdict.OtherStorage;
         }

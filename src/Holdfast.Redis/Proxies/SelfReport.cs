@@ -106,9 +106,10 @@ internal sealed class SelfReport(
 
     private async Task<bool> TryCreateIdAsync()
     {
+        // On some storages, 'sessions end-all' removes the id too. It returns unchanged, because a stopped proxy still expects it.
         Change create = new(ChangeKind.Put, RecordFamilies.StorageId.Key, Condition.Absent)
         {
-            Value = new(Encoding.ASCII.GetBytes(DrawId())),
+            Value = new(Encoding.ASCII.GetBytes(health.Probe.Reads.Value ?? DrawId())),
             MayUseDiskReserve = true,
         };
         try

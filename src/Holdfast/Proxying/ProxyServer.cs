@@ -75,6 +75,8 @@ internal sealed class ProxyServer : IAsyncDisposable
             _time,
             _logger
         );
+        var remembered = RememberedStorage.Find(_options.Redis, services.Pool, _logger);
+        remembered?.Load();
         ServiceMetrics.RegisterProcess(meters, _host.Log, () => _linkExpiries.Concat(_listeners.Certificate?.Expiries ?? []));
         List<string> addresses = [.. Addresses.Select(address => address.OriginalString)];
         _listeners.Serve(services);
@@ -116,6 +118,10 @@ internal sealed class ProxyServer : IAsyncDisposable
         _host.Run("files", _files.RunAsync);
         _host.Run("history", history.RunAsync);
         _host.Run("memory", stopping => MemoryReturn.RunAsync(_time, stopping));
+        if (remembered is not null)
+        {
+            _host.Repeat("storage", TimeSpan.FromSeconds(1), remembered.Save);
+        }
     }
 
     /// <summary>Reads the certificates and <c>proxy.to</c> again. After an error, the old ones stay in use.</summary>

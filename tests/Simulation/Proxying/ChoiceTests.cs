@@ -309,19 +309,6 @@ public sealed class ChoiceTests
         });
 
     [Fact]
-    public void The_only_instance_may_come_back_with_a_new_storage() =>
-        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
-        {
-            var redis = (await site.StartAsync()).Connect();
-            await redis.ExpectAsync("SET a 1 -> +OK");
-            site.Instances[0].Entries = new(site.Scheduler.Time);
-
-            await site.SufferAsync(site.Instances[0], Fault.Stop, TimeSpan.FromSeconds(1));
-
-            await redis.ExpectAsync("GET a -> $-1");
-        });
-
-    [Fact]
     public void The_proxy_follows_the_addresses_of_a_name_and_keeps_them_while_that_cannot_be_resolved() =>
         Run(async site =>
         {
