@@ -99,6 +99,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
 
         var store = _engine.Open(_host.Loggers, _host.Meters);
         _isStoreOpen = true;
+        await new StorageChange(_options, _engine, store, _time).CheckAsync(cancellationToken);
         _ = NoteAdminSocketAsync();
         var instance = _instance = new(_front, store);
         var router = new HttpRoutes(_front, instance).CreateRouter(_adminEndpoints);

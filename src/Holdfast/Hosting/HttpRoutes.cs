@@ -77,6 +77,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
                 front.Engine.Capabilities.RestoredStorage
             ),
             .. MoveEndpoints.Create(mover),
+            AcceptStorageEndpoint.Create(instance.Store),
             ExpireUnlistedEndpoint.Create(
                 sessions,
                 () => (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities,

@@ -28,8 +28,8 @@ public sealed class ServiceUnitTests : IDisposable
     public void The_unit_of_the_proxy_differs_only_in_what_it_must_not_share()
     {
         var proxy = File.ReadAllLines(RepositoryRoot.Combine("ops", "systemd", "holdfast-proxy.service"));
-        string[] own = ["Description", "After", "Type", "ExecStart", "User", "EnvironmentFile"];
-        string[] folders = ["WorkingDirectory", "StateDirectory", "StateDirectoryMode", "RuntimeDirectory", "RuntimeDirectoryPreserve", "ConfigurationDirectory"];
+        string[] own = ["Description", "After", "Type", "ExecStart", "User", "StateDirectory", "EnvironmentFile"];
+        string[] folders = ["WorkingDirectory", "RuntimeDirectory", "RuntimeDirectoryPreserve", "ConfigurationDirectory"];
 
         Assert.Equal(own, NamesOf(proxy.Except(_unit)));
         Assert.Equal(folders, NamesOf(_unit.Except(proxy)).Except(own));

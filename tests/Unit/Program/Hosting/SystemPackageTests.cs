@@ -34,10 +34,10 @@ public sealed class SystemPackageTests : IDisposable
     [InlineData("var/lib/private/holdfast")]
     public async Task Without_backups_a_purge_leaves_nothing(string state)
     {
-        Install(state, "data/FORMAT", "holdfast-depooled-8080");
+        Install(state, "data/FORMAT", "holdfast-depooled-8080", "holdfast-storage-8080", "../holdfast-proxy/storage-6379");
 
         Assert.Empty(await PurgeAsync());
-        Assert.Empty(Directory.GetFileSystemEntries(_root.Path, "holdfast", SearchOption.AllDirectories));
+        Assert.Empty(Directory.GetFileSystemEntries(_root.Path, "holdfast*", SearchOption.AllDirectories));
     }
 
     [Fact]
