@@ -39,8 +39,6 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
 
     public bool IsIdle => _relay.Burst.IsEmpty;
 
-    public bool OnlyLogsOut => _relay.OnlyLogsOut;
-
     public bool IsSubscribed => _relay.IsSubscribed;
 
     /// <summary>Serves until the client leaves, or the proxy stops.</summary>

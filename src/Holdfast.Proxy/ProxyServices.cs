@@ -6,6 +6,7 @@ using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Proxy.Relaying;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Connections;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 
@@ -43,6 +44,7 @@ internal sealed class ProxyServices
         Failures = new(time);
         Pool = new(new InstanceNames(proxy.Instances, network, time, logger), network, Limits, time, logger);
         Abandoned = new(Pool, Scripts, time, logger);
+        LeftLogouts = new(Refusals, time);
         Trials = new(Scripts, time);
         Metrics = new(meters, this);
     }
@@ -70,6 +72,8 @@ internal sealed class ProxyServices
     public KnownScripts Scripts { get; } = new();
 
     public AbandonedLinks Abandoned { get; }
+
+    public LeftLogouts LeftLogouts { get; }
 
     public CommitTrials Trials { get; }
 

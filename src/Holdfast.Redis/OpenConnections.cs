@@ -9,7 +9,8 @@ namespace Holdfast.Redis;
 /// </summary>
 /// <remarks>
 /// A client that has given up must not write later. But nc closes its side and still waits for replies, and a logout must take
-/// effect on a slow disk. So a close cancels commands only in an outage, and there spares a last logout. Only Linux reveals a close while bytes are unread.
+/// effect on a slow disk. So a close cancels commands only in an outage, and LeftLogouts then keeps the deletes.
+/// Only Linux reveals a close while bytes are unread.
 /// </remarks>
 internal sealed class OpenConnections(ConnectedClients clients, ServiceHealth health, TimeProvider time)
 {

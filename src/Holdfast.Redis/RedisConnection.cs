@@ -22,7 +22,6 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     private readonly SessionService _sessions;
     private readonly ClientConnection _connection;
     private readonly Pipeline _pipeline;
-    private readonly Departure _departure;
 
     /// <summary>An admitted command that the loop will offer again.</summary>
     private PendingCommand? _next;
@@ -31,8 +30,7 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     {
         (_dispatcher, _sessions, _connection) = (dispatcher, dispatcher.Server.Sessions, connection);
         var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
-        _departure = new(connection, _sessions.Limits, _sessions.Refusals);
-        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, _departure.HasGivenUp);
+        WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, connection.HasGivenUp);
         waiting.Past.DrawId();
         Client = new Client(dispatcher.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);
         _pipeline = new Pipeline(dispatcher, Client, connection.Output);
@@ -49,9 +47,6 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     public bool IsLoggedIn => Client.Login.IsComplete;
 
     public bool IsIdle => _pipeline.IsIdle;
-
-    /// <summary>A proxy repeats the logouts of its clients itself.</summary>
-    public bool OnlyLogsOut => _pipeline.OnlyDeletes && !FailsOver;
 
     public bool IsSubscribed => Client.Inbox.IsSubscribed;
 
@@ -146,14 +141,13 @@ internal sealed class RedisConnection : ICommandHandler, IDisposable
     public void Dispose()
     {
         // A proxy reports its own clients. A close stops the commands only in an outage.
-        if (IsLoggedIn && !FailsOver && Client.Waiting.Stopped.IsCancellationRequested)
+        if (IsLoggedIn && !FailsOver && _connection.HasHungUp && Client.Waiting.Stopped.IsCancellationRequested)
         {
-            _departure.ReportHangUp(Client.LibraryName);
+            Refusals.Report(ClientTimeouts.RefusalFor(Client.LibraryName), _connection.Address);
         }
 
         Client.Dispose();
         _pipeline.Abandon();
-        _departure.Dispose();
     }
 
     /// <summary>Runs the commands that have got provisional replies. After a failure, the output has the error.</summary>

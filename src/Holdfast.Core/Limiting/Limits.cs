@@ -30,7 +30,6 @@ internal sealed class Limits
         Connections = new("max_connections", options.MaxConnections, hits);
         ConnectionsPerClient = new("max_connections_per_client", options.MaxConnectionsPerClient, hits);
         Buffers = new(BufferedBytes.Most, BufferedBytes.CountRefusal);
-        LogoutsWithoutClient = new(Math.Min(options.MaxConnections, options.MaxConnectionsPerClient) / 8);
     }
 
     public Limit KeyBytes { get; }
@@ -53,9 +52,6 @@ internal sealed class Limits
 
     /// <summary>The memory of <see cref="BufferedBytes"/>.</summary>
     public BufferBudget Buffers { get; }
-
-    /// <summary>The connections that stay only because their logout waits for the storage. They leave most connections to other clients.</summary>
-    public Quota LogoutsWithoutClient { get; }
 
     public bool AllowsEndlessLife { get; }
 

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Proxying;
 
@@ -37,26 +36,6 @@ internal sealed class Burst
             }
 
             return strictest;
-        }
-    }
-
-    /// <summary>Whether the pending commands write, and all of their writes are plain deletes.</summary>
-    public bool OnlyDeletes
-    {
-        get
-        {
-            var deletes = false;
-            foreach (var request in Pending)
-            {
-                if (request is { MayWrite: true } and not { Name.Length: > 0, Operation: Operation.Delete })
-                {
-                    return false;
-                }
-
-                deletes |= request.MayWrite;
-            }
-
-            return deletes;
         }
     }
 

@@ -76,6 +76,9 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
             "MULTI" or "UNWATCH" => Client.Queued is null,
             "DISCARD" => Client.Queued is not null,
             "SELECT" => Client.Queued is null && Integers.Parse(request.Arguments[1].Span) is >= 0 and < Databases.MaxCount,
+
+            // A logout behind it needs the login. An instance checks the password when it gets that logout.
+            "AUTH" or "HELLO" => Client.Queued is null && context.Connection.HasHungUp,
             _ => false,
         };
         if (request.IsOfProxy)
@@ -84,6 +87,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         }
         else if (needsNoInstance)
         {
+            Client.IsProvisional |= request.MayLogIn;
             Client.TryNote(request, s_ok);
             Write(Reply.Ok);
         }
@@ -116,9 +120,24 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
 
     private void CountAndFail(Request request, string error)
     {
+        if (request.Name is "DEL" or "UNLINK" && context.HasGivenUp() && context.Connection.HasHungUp)
+        {
+            KeepLogout(request);
+        }
+
         context.Services.NoteFailedCommand(request.Command, error);
         context.Note(ClientFailure.NotServed);
         Fail(request, error);
+    }
+
+    /// <summary>A delete within a transaction must not run without the other commands.</summary>
+    private void KeepLogout(Request request)
+    {
+        if (Client.Queued is null && context.HasSentLogin && !LacksDatabase(request))
+        {
+            LeftDelete delete = new(context.Services, Client.Handshake, request.Arguments.Copy());
+            context.Services.LeftLogouts.Add(delete.Bytes, context.Connection.Address, delete.TryRunAsync);
+        }
     }
 
     private void Fail(Request request, string error)

@@ -52,9 +52,6 @@ internal sealed class Relay : IDisposable
     /// <inheritdoc cref="RelayContext.HasSentLogin"/>
     public bool HasSentLogin => _context.HasSentLogin;
 
-    /// <inheritdoc cref="ICommandHandler.OnlyLogsOut"/>
-    public bool OnlyLogsOut => _burst.OnlyDeletes && _context.Client.Queued is null;
-
     public bool IsSubscribed => _context.Client.IsSubscribed;
 
     /// <inheritdoc cref="HangWatch.Tick"/>

@@ -12,7 +12,6 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     /// <summary>An instance answers within this time after its own wait is over. Its answer leaves less in doubt than the proxy's.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
 
-    private readonly Departure _departure = new(connection, services.Limits, services.Refusals);
     private volatile RelayState _state;
 
     public RelayState State => _state;
@@ -21,8 +20,8 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
 
     public ClientConnection Connection => connection;
 
-    /// <inheritdoc cref="Departure.HasGivenUp"/>
-    public bool HasGivenUp() => _departure.HasGivenUp();
+    /// <inheritdoc cref="ClientConnection.HasGivenUp"/>
+    public bool HasGivenUp() => connection.HasGivenUp();
 
     public Burst Burst { get; } = new();
 
@@ -92,8 +91,11 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
 
     public void Dispose()
     {
-        _departure.ReportHangUp(Burst.SentLibrary);
+        if (connection.HasHungUp)
+        {
+            services.Refusals.Report(ClientTimeouts.RefusalFor(Burst.SentLibrary), connection.Address);
+        }
+
         Client.Dispose();
-        _departure.Dispose();
     }
 }

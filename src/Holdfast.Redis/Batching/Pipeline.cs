@@ -31,11 +31,6 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     /// <summary>What the replies in the output have reserved in the budget.</summary>
     public long Reserved { get; private set; }
 
-    /// <summary>Whether the unanswered commands write, and all of their writes are plain deletes.</summary>
-    public bool OnlyDeletes =>
-        Has(static command => command.Operation == Operation.Delete)
-        && !Has(static command => command is { Operation: not Operation.Delete, IsFinished: false, MayWrite: true });
-
     private ArraySegment<PendingCommand> Unanswered => new(_commands, _answered, _count - _answered);
 
     /// <summary>Whether the commands so far must run before this one is added.</summary>
@@ -90,6 +85,11 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
                 return;
             }
 
+            if (client.Connection.HasHungUp)
+            {
+                KeepIfLogout(_commands[_answered]);
+            }
+
             Reserved += _commands[_answered].Reserved;
             Write(dispatcher.End(_commands[_answered]));
         }
@@ -121,8 +121,27 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
         ReleaseReplies();
     }
 
-    private bool Has(Predicate<PendingCommand> isSought) =>
-        Array.FindIndex(_commands, _answered, _count - _answered, isSought) >= 0;
+    /// <summary>Hands a delete to the <see cref="Resp.Connections.LeftLogouts"/>. A proxy does that itself for its clients.</summary>
+    private void KeepIfLogout(PendingCommand command)
+    {
+        if (
+            command is not { IsAdmitted: true, Command.Name: "DEL" or "UNLINK", IsPermanentFailure: false }
+            || command.Failure is not OperationException { Outcome: Outcome.Unavailable or Outcome.Busy }
+            || client.Dialect.FailsOver
+        )
+        {
+            return;
+        }
+
+        var (sessions, origin) = (dispatcher.Server.Sessions, client.Origin);
+        foreach (var named in command.NamedKeys())
+        {
+            SessionKey key = new(named.Utf8.ToArray());
+            dispatcher.Server.LeftLogouts.Add(key.Utf8.Length, client.Address, async _ =>
+                await sessions.DeleteAsync(key, Condition.Always, origin) is not (Outcome.Unavailable or Outcome.Busy)
+            );
+        }
+    }
 
     /// <summary>Leaves a failed command and all behind it to the proxy, which can keep their order on another instance.</summary>
     private void HandBack()

@@ -2,6 +2,7 @@ using Holdfast.Health;
 using Holdfast.Operations;
 using Holdfast.Redis.Clients;
 using Holdfast.Redis.Proxies;
+using Holdfast.Resp.Connections;
 using Holdfast.Scripting;
 using Holdfast.Systems;
 using Holdfast.Transactions;
@@ -29,6 +30,8 @@ internal sealed class RedisServer(
     public IBackgroundBackups? Backups { get; init; }
 
     public FenceQuota FenceQuota { get; } = new(sessions.Time);
+
+    public LeftLogouts LeftLogouts { get; } = new(sessions.Refusals, sessions.Time);
 
     public ScriptCache Scripts { get; } = new(MemoryBudget.OfProcess.Fit(32 * 1024 * 1024));
 

@@ -34,7 +34,7 @@ internal sealed class ClientConnection : IDisposable
     private readonly TimeProvider _time;
     private readonly Receiver _receiver;
     private volatile ConnectionState _state;
-    private volatile bool _runsOnlyLogouts;
+    private volatile bool _hasHungUp;
     private Task _receiving = Task.CompletedTask;
     private Task _pushing = Task.CompletedTask;
     private ITimer? _login;
@@ -71,8 +71,8 @@ internal sealed class ClientConnection : IDisposable
 
     public long SentBytes { get; private set; }
 
-    /// <summary>Whether the only unanswered writes are logouts, and nothing has arrived behind them. Any thread may ask.</summary>
-    public bool EndsWithLogouts => _runsOnlyLogouts && Backlog.Bytes == 0;
+    /// <summary>Whether <see cref="HasGivenUp"/> has found that the client has left by itself.</summary>
+    public bool HasHungUp => _hasHungUp;
 
     /// <summary>For how long the present send has waited for the client.</summary>
     public TimeSpan BlockedFor =>
@@ -148,9 +148,21 @@ internal sealed class ClientConnection : IDisposable
         }
     }
 
-    /// <summary>Call this before the handler runs.</summary>
-    /// <param name="hasAllInput">Whether the handler has got all that the loop has taken from the backlog.</param>
-    public void NoteRun(bool hasAllInput) => _runsOnlyLogouts = hasAllInput && Handler!.OnlyLogsOut;
+    /// <summary>Whether the commands must not wait for the storage any longer. Any thread may ask, but only while they wait.</summary>
+    public bool HasGivenUp()
+    {
+        if (!Wire.HasClosed())
+        {
+            return false;
+        }
+
+        if (_state == ConnectionState.Open)
+        {
+            _hasHungUp = true; // the server's own stop also ends the input
+        }
+
+        return true;
+    }
 
     /// <summary>Sets the idle timeout; zero for none. A command that has arrived by then still gets its reply.</summary>
     public void StopWhenIdle(TimeSpan timeout) => Idle = timeout > TimeSpan.Zero ? new(timeout, Stop, _time) : null;
@@ -227,8 +239,16 @@ internal sealed class ClientConnection : IDisposable
         {
             await (_pushing.IsCompleted ? default : WaitForClientAsync(new(_pushing)));
             SentBytes += Output.Bytes.Length;
-            var sending = Wire.Stream.WriteAsync(Output.Bytes);
-            await (sending.IsCompleted ? sending : WaitForClientAsync(sending));
+            try
+            {
+                var sending = Wire.Stream.WriteAsync(Output.Bytes);
+                await (sending.IsCompleted ? sending : WaitForClientAsync(sending));
+            }
+            catch (Exception failure) when (_hasHungUp && IsDisconnect(failure))
+            {
+                // The rest of the input can have a logout.
+            }
+
             Output.Dispose();
         }
 

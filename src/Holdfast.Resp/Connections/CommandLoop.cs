@@ -52,7 +52,6 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
 
                 while (!handler.IsIdle)
                 {
-                    connection.NoteRun(hasAllInput: _next is null && _input.Unread.IsEmpty);
                     await handler.RunNextAsync();
                     await connection.SendIfLargeAsync();
                 }

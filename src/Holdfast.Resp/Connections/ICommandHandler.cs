@@ -24,9 +24,6 @@ internal interface ICommandHandler
     /// <summary>Whether all added commands are answered.</summary>
     bool IsIdle => true;
 
-    /// <summary>Whether the only unanswered writes are plain deletes, which should go on after the client's <see cref="Departure"/>.</summary>
-    bool OnlyLogsOut => false;
-
     bool IsSubscribed => false;
 
     /// <summary>Whether the unsent replies count in the budget, and so must not wait for further replies.</summary>

@@ -115,6 +115,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         _host.Run("instances", services.Pool.RunAsync);
         _host.Run("connections", services.WatchAsync);
         _host.Run("fences", services.Abandoned.RunAsync);
+        _host.Run("logouts", services.LeftLogouts.RunAsync);
         _host.Run("files", _files.RunAsync);
         _host.Run("history", history.RunAsync);
         _host.Run("memory", stopping => MemoryReturn.RunAsync(_time, stopping));

@@ -11,9 +11,12 @@ public sealed class DepartureTests
     [InlineData("UNLINK other key", "$-1")]
     [InlineData("ECHO first; DEL key", "$-1")]
     [InlineData("SET key late XX", "$2 in")] // the commit of a plain SET would be under way already
-    [InlineData("DEL key; SET key late", "$2 in")]
+    [InlineData("DEL key; SET key late XX", "$-1")]
+    [InlineData("INCR counter; DEL key", "$-1")]
+    [InlineData("GET other; DEL key; GET other", "$-1")]
+    [InlineData("SELECT 1; DEL key", "$2 in")]
     [InlineData("MULTI; DEL key; EXEC", "$2 in")]
-    public void Only_a_last_logout_outlasts_its_client(string commands, string left)
+    public void Only_a_logout_outlasts_its_client(string commands, string left)
     {
         foreach (var (isDirect, secondsApart) in ((bool, double)[])[(false, 0), (false, 0.3), (true, 0), (true, 0.3)])
         {
@@ -41,4 +44,36 @@ public sealed class DepartureTests
             });
         }
     }
+
+    [Theory]
+    [InlineData(StorageKind.Shared, false)]
+    [InlineData(StorageKind.Shared, true)]
+    [InlineData(StorageKind.Cassandra, false)]
+    public void More_than_a_thousand_logouts_wait_without_their_connections(StorageKind kind, bool isDirect) =>
+        ProxySite.Run(kind, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var keys = Enumerable.Range(0, 1100).Select(user => $"user{user}").ToList();
+            var (writer, pages) = (proxy.Connect(), keys.ConvertAll(_ => isDirect ? site.Instances[0].Connect() : proxy.Connect()));
+            await writer.ExpectAsync([.. keys.Select(key => $"SET {key} in -> +OK")]);
+            site.Instances.ForEach(instance => instance.Storage.Cut());
+            await site.PassAsync(5);
+            foreach (var (page, key) in pages.Zip(keys))
+            {
+                await page.SendAsync(RedisSocket.Encode(["DEL", key]));
+            }
+
+            await site.PassAsync(1);
+            foreach (var page in pages)
+            {
+                await page.DisposeAsync();
+            }
+
+            await site.PassAsync(30);
+            Assert.Equal(1, proxy.Services.Clients);
+            site.Instances.ForEach(instance => instance.Storage.Mend());
+
+            await site.PassAsync(30);
+            await writer.ExpectAsync([.. keys.Select(key => $"GET {key} -> $-1")]);
+        });
 }

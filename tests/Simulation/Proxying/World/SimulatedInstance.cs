@@ -93,6 +93,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
             peers?.AddRange(WritesItsRow ? [id] : [])
         );
         process.Start(() => doors.RedisConnections.WatchAsync(default));
+        process.Start(() => doors.RedisServer.LeftLogouts.RunAsync(default));
     }
 
     /// <summary>Connects a client without a proxy.</summary>

@@ -35,6 +35,7 @@ internal sealed class SimulatedProxy : INetwork
         Process.Start(() => Services.Pool.RunAsync(default));
         Process.Start(() => Services.WatchAsync(default));
         Process.Start(() => Services.Abandoned.RunAsync(default));
+        Process.Start(() => Services.LeftLogouts.RunAsync(default));
     }
 
     public SimulatedProcess Process { get; }
