@@ -106,6 +106,7 @@ internal sealed class Instance : IDisposable
         host.Run("history", History.RunAsync);
         host.Run("files", _front.Files.RunAsync);
         host.Run("connections", Doors.RedisConnections.WatchAsync);
+        host.Run("logouts", Doors.RedisServer.LeftLogouts.RunAsync);
         host.Repeat("tombstones", second, sessions.Tombstones.Unsaved.SaveAsync);
         host.Run(sessions.Broker.Loops());
         host.Run(Users.Loops());
