@@ -66,11 +66,10 @@ internal sealed class StorageChange(HoldfastOptions options, IEngine engine, IEn
         }
 
         // Most such folders are leftovers of a move. They stay closed if the storage answers at once.
-        if (
-            await ReadUseOnceAsync(cancellationToken) == Use.HasSessions
-            || await CountKeysInAsync(folder, cancellationToken) is not (> 0 and var keys)
-            || await ReadUseAsync(cancellationToken) is not (not Use.HasSessions and var use)
-        )
+        var use = await ReadUseOnceAsync(cancellationToken);
+        var keys = use == Use.HasSessions ? 0 : await CountKeysInAsync(folder, cancellationToken);
+        use = keys > 0 && use == Use.Unknown ? await ReadUseAsync(cancellationToken) : use;
+        if (keys == 0 || use == Use.HasSessions)
         {
             return;
         }
@@ -78,7 +77,11 @@ internal sealed class StorageChange(HoldfastOptions options, IEngine engine, IEn
         var fullPath = Path.GetFullPath(folder);
         throw new IOException(
             Invariant($"{fullPath} has {keys:N0} live {(keys == 1 ? "key" : "keys")}, but the settings name {engine.Name}, ")
-                + (use == Use.Unknown ? "which does not answer. If it has no sessions, a start" : "which has no sessions. A start")
+                + (
+                    use == Use.Unknown
+                        ? "which does not answer. If it has no sessions, a start"
+                        : "which has no sessions. A start"
+                )
                 + " would log everybody out. Move the sessions: serve that folder with 'holdfast serve --data FOLDER --redis PORT', "
                 + "start this instance with '--from redis://127.0.0.1:PORT', and run 'holdfast move finish'. "
                 + "To start without these sessions, rename or delete the folder. Behind a proxy, then also run 'holdfast accept-storage'."
@@ -123,7 +126,10 @@ internal sealed class StorageChange(HoldfastOptions options, IEngine engine, IEn
         {
             var canCount = store.Capabilities.Listing is not null;
             var hasServed = await ExistsAsync(RecordFamilies.Instances) || await ExistsAsync(RecordFamilies.StorageId);
-            if (await ExistsAsync(RecordFamilies.Move) || (canCount ? await CountKeysAsync(store, cancellationToken) > 0 : hasServed))
+            if (
+                await ExistsAsync(RecordFamilies.Move)
+                || (canCount ? await CountKeysAsync(store, cancellationToken) > 0 : hasServed)
+            )
             {
                 return Use.HasSessions;
             }

@@ -290,8 +290,14 @@ internal sealed class OldStore(
             _clock.ToNew((long)entry[1]),
             (byte[])entry[2]!
         ));
-        var own = Array.ConvertAll([Fence, MarkerOfHoldfast], key => SealedEntry.NameOf(new SessionKey(Encoding.UTF8.GetBytes(key))));
-        return new(WriteResult.Ok, [.. entries.Where(entry => !own.Any(name => entry.Name.SequenceEqual(name)))], CursorOf(reply));
+        var own = Array.ConvertAll([Fence, MarkerOfHoldfast], key =>
+            SealedEntry.NameOf(new SessionKey(Encoding.UTF8.GetBytes(key)))
+        );
+        return new(
+            WriteResult.Ok,
+            [.. entries.Where(entry => !own.Any(name => entry.Name.SequenceEqual(name)))],
+            CursorOf(reply)
+        );
     }
 
     /// <summary>Returns the next encrypted pages of a collection whose root <see cref="ExportAsync"/> has returned.</summary>

@@ -22,7 +22,12 @@ internal static class StorageChoice
     /// <param name="now">The time since the start of the proxy.</param>
     /// <param name="wallClockMs">Tells the age of an operator's acceptance.</param>
     /// <returns>The storage that the proxy uses from now on.</returns>
-    public static StorageIdentity? Judge(IReadOnlyList<InstanceHealth> all, StorageIdentity? known, TimeSpan now, long wallClockMs)
+    public static StorageIdentity? Judge(
+        IReadOnlyList<InstanceHealth> all,
+        StorageIdentity? known,
+        TimeSpan now,
+        long wallClockMs
+    )
     {
         foreach (var one in all)
         {

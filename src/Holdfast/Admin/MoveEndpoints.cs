@@ -20,7 +20,9 @@ internal static class MoveEndpoints
     public static IEnumerable<AdminEndpoint> Create(Mover mover) =>
         [
             new("GET", Path, context => AnswerAsync(context, mover, _ => Task.CompletedTask)),
-            new("POST", FinishPath, context => AnswerAsync(context, mover, token => mover.FinishAsync(context.Request.QueryString.Value == ForceQuery, token))),
+            new("POST", FinishPath, context =>
+                AnswerAsync(context, mover, token => mover.FinishAsync(context.Request.QueryString.Value == ForceQuery, token))
+            ),
             new("POST", AbandonPath, context => AnswerAsync(context, mover.AbandonAsync)),
             new("POST", OutPath, context => MoveOutAsync(context, mover)),
         ];

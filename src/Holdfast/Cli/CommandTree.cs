@@ -54,7 +54,15 @@ internal static class CommandTree
                     HealthcheckCommand.Create(terminal),
                 ]
             ),
-            ("for maintenance", [OkToStopCommand.Create(terminal), PoolCommands.Depool(terminal), PoolCommands.Pool(terminal), AcceptStorageCommand.Create(terminal)]),
+            (
+                "for maintenance",
+                [
+                    OkToStopCommand.Create(terminal),
+                    PoolCommands.Depool(terminal),
+                    PoolCommands.Pool(terminal),
+                    AcceptStorageCommand.Create(terminal),
+                ]
+            ),
             (
                 "for the embedded store",
                 [BackupCommands.Backup(terminal), BackupCommands.Restore(terminal), RepairCommand.Create(terminal)]

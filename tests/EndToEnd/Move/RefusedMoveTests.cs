@@ -79,7 +79,12 @@ public sealed class RefusedMoveTests : IDisposable
     public async Task A_move_out_does_not_switch_to_a_Redis_that_evicts()
     {
         using var redis = await RealRedis.StartAsync("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru");
-        await using var holdfast = await StartEmbeddedAsync(_folder, from: null, Listing(_folder), HoldfastProcess.LongMoveTimeout);
+        await using var holdfast = await StartEmbeddedAsync(
+            _folder,
+            from: null,
+            Listing(_folder),
+            HoldfastProcess.LongMoveTimeout
+        );
         await holdfast.Redis!.AskAsync("SET ada in");
         await holdfast.MoveOutAsync(redis);
 

@@ -108,7 +108,10 @@ public sealed class ChangedStorageTests(SharedPostgres postgres) : IClassFixture
 
     private async Task RestoreAsync()
     {
-        var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(_folder.Path, ["restore", "backup", "--data", "restored"]);
+        var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(
+            _folder.Path,
+            ["restore", "backup", "--data", "restored"]
+        );
         Assert.True(exitCode == 0, error);
     }
 

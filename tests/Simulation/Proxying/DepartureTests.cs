@@ -54,7 +54,10 @@ public sealed class DepartureTests
         {
             var proxy = await site.StartAsync();
             var keys = Enumerable.Range(0, 1100).Select(user => $"user{user}").ToList();
-            var (writer, pages) = (proxy.Connect(), keys.ConvertAll(_ => isDirect ? site.Instances[0].Connect() : proxy.Connect()));
+            var (writer, pages) = (
+                proxy.Connect(),
+                keys.ConvertAll(_ => isDirect ? site.Instances[0].Connect() : proxy.Connect())
+            );
             await writer.ExpectAsync([.. keys.Select(key => $"SET {key} in -> +OK")]);
             site.Instances.ForEach(instance => instance.Storage.Cut());
             await site.PassAsync(5);

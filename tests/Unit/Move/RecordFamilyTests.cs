@@ -104,7 +104,7 @@ public sealed class RecordFamilyTests
         );
     }
 
-    /// <summary>In each phase, the record comes from the new store. The old store's record of that key stays behind.</summary>
+    /// <summary>In each phase, the record comes from the new store. Of the old store's records, only its id comes along.</summary>
     private static async Task CheckMoveAsync(IEntryStore store, RecordFamily family)
     {
         var key = SampleOf(family).Key;
@@ -121,6 +121,6 @@ public sealed class RecordFamilyTests
         await AssertOwnAsync();
         Assert.Equal(1, await store.Count(0));
 
-        async Task AssertOwnAsync() => Assert.True(await instance.Mover.Store.Text(key) is not (null or "old"));
+        async Task AssertOwnAsync() => Assert.Equal(family == RecordFamilies.StorageId, await instance.Mover.Store.Text(key) is { } text ? text == "old" : null);
     }
 }
