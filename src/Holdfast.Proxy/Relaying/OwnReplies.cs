@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Operations;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Proxying;
@@ -130,12 +131,28 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         Fail(request, error);
     }
 
-    /// <summary>A delete within a transaction must not run without the other commands.</summary>
     private void KeepLogout(Request request)
     {
-        if (Client.Queued is null && context.HasSentLogin && !LacksDatabase(request))
+        // A delete within a transaction must not run without the other commands.
+        if (Client.Queued is not null || !context.HasSentLogin || LacksDatabase(request))
         {
-            LeftDelete delete = new(context.Services, Client.Handshake, request.Arguments.Copy());
+            return;
+        }
+
+        // Some frameworks delete a session in the pipeline that saves it. Alone, that delete would log the user out.
+        var saved = context
+            .Burst.Pending.ToArray()
+            .Where(later => later.Name.Length > 0 && later.Operation.HasFlag(Operation.Write))
+            .SelectMany(save => save.NamedKeys())
+            .Select(key => Databases.KeyOf(0, key))
+            .ToHashSet();
+        Arguments rest = new([
+            request.Arguments[0],
+            .. request.NamedKeys().Where(key => !saved.Contains(Databases.KeyOf(0, key))),
+        ]);
+        if (rest.Count > 1)
+        {
+            LeftDelete delete = new(context.Services, Client.Handshake, rest.Copy());
             context.Services.LeftLogouts.Add(delete.Bytes, context.Connection.Address, delete.TryRunAsync);
         }
     }

@@ -124,17 +124,17 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
     /// <summary>Hands a delete to the <see cref="Resp.Connections.LeftLogouts"/>. A proxy does that itself for its clients.</summary>
     private void KeepIfLogout(PendingCommand command)
     {
-        if (
-            command is not { IsAdmitted: true, Command.Name: "DEL" or "UNLINK", IsPermanentFailure: false }
-            || command.Failure is not OperationException { Outcome: Outcome.Unavailable or Outcome.Busy }
-            || client.Dialect.FailsOver
-        )
+        var outcome = (command.Failure as OperationException)?.Outcome;
+        var mayWorkLater = outcome == Outcome.Busy || (outcome == Outcome.Unavailable && !command.IsPermanentFailure);
+        if (!mayWorkLater || command is not { IsAdmitted: true, Command.Name: "DEL" or "UNLINK" } || client.Dialect.FailsOver)
         {
             return;
         }
 
+        // Some frameworks delete a session in the pipeline that saves it. Alone, that delete would log the user out.
+        var saves = Unanswered.Where(later => later.IsAdmitted && later.Operation.HasFlag(Operation.Write));
         var (sessions, origin) = (dispatcher.Server.Sessions, client.Origin);
-        foreach (var named in command.NamedKeys())
+        foreach (var named in command.NamedKeys().Except(saves.SelectMany(save => save.NamedKeys())))
         {
             SessionKey key = new(named.Utf8.ToArray());
             dispatcher.Server.LeftLogouts.Add(key.Utf8.Length, client.Address, async _ =>

@@ -11,7 +11,8 @@ public sealed class DepartureTests
     [InlineData("UNLINK other key", "$-1")]
     [InlineData("ECHO first; DEL key", "$-1")]
     [InlineData("SET key late XX", "$2 in")] // the commit of a plain SET would be under way already
-    [InlineData("DEL key; SET key late XX", "$-1")]
+    [InlineData("DEL key; SET other late", "$-1")]
+    [InlineData("DEL key + HSET key field late", "$2 in")] // in one pipeline, the delete only prepares the save
     [InlineData("INCR counter; DEL key", "$-1")]
     [InlineData("GET other; DEL key; GET other", "$-1")]
     [InlineData("SELECT 1; DEL key", "$2 in")]
@@ -29,7 +30,7 @@ public sealed class DepartureTests
                 await site.PassAsync(5);
                 foreach (var command in commands.Split("; "))
                 {
-                    await page.SendAsync(RedisSocket.Encode(command.Split(' ')));
+                    await page.SendAsync(string.Concat(command.Split(" + ").Select(part => RedisSocket.Encode(part.Split(' ')))));
                     await site.PassAsync(secondsApart);
                 }
 
@@ -54,22 +55,17 @@ public sealed class DepartureTests
         {
             var proxy = await site.StartAsync();
             var keys = Enumerable.Range(0, 1100).Select(user => $"user{user}").ToList();
-            var (writer, pages) = (
-                proxy.Connect(),
-                keys.ConvertAll(_ => isDirect ? site.Instances[0].Connect() : proxy.Connect())
-            );
+            var writer = proxy.Connect();
             await writer.ExpectAsync([.. keys.Select(key => $"SET {key} in -> +OK")]);
             site.Instances.ForEach(instance => instance.Storage.Cut());
             await site.PassAsync(5);
-            foreach (var (page, key) in pages.Zip(keys))
-            {
-                await page.SendAsync(RedisSocket.Encode(["DEL", key]));
-            }
 
-            await site.PassAsync(1);
-            foreach (var page in pages)
+            // One after the other, because a wait for a permit to retry would leave the simulation's thread.
+            foreach (var key in keys)
             {
-                await page.DisposeAsync();
+                await using var page = isDirect ? site.Instances[0].Connect() : proxy.Connect();
+                await page.SendAsync(RedisSocket.Encode(["DEL", key]));
+                await site.PassAsync(0.1);
             }
 
             await site.PassAsync(30);

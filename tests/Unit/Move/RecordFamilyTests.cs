@@ -121,6 +121,11 @@ public sealed class RecordFamilyTests
         await AssertOwnAsync();
         Assert.Equal(1, await store.Count(0));
 
-        async Task AssertOwnAsync() => Assert.Equal(family == RecordFamilies.StorageId, await instance.Mover.Store.Text(key) is { } text ? text == "old" : null);
+        async Task AssertOwnAsync()
+        {
+            var text = await instance.Mover.Store.Text(key);
+            Assert.NotNull(text);
+            Assert.Equal(family == RecordFamilies.StorageId, text == "old");
+        }
     }
 }
