@@ -1,4 +1,4 @@
-using Holdfast.Postgres.Connecting;
+using Holdfast.Systems;
 
 namespace Holdfast.Configuration;
 
@@ -273,16 +273,16 @@ internal static class ConfigurationWarnings
         where one.Entry.Text == SettingFormat.Mask && Settings.ByPath.GetValueOrDefault(one.Entry.Path) is { IsSecret: true }
         select $"{one.Source.Place}: {one.Entry.Path}: has the asterisks that 'config show' prints: give the secret, or remove the line";
 
-    /// <summary>Every user of a machine can read the arguments of its processes.</summary>
+    /// <summary>Every user of a machine can read the arguments of its processes, unless the system lets Holdfast hide them.</summary>
     private static IEnumerable<string> FindExposed(IReadOnlyList<WrittenSetting> written) =>
         from one in written
         let file = one.Source.Place switch
         {
-            "--postgres" when Destination.HasPassword(one.Entry.Text) => "postgres.password_file",
-            "--from" when RedisUrl.TryParse(one.Entry.Text, out _)?.Password is not null => "move.password_file",
+            "--postgres" when UrlPasswords.IsInDatabaseUrl(one.Entry.Text) => "postgres.password_file",
+            "--from" when UrlPasswords.IsInRedisUrl(one.Entry.Text) => "move.password_file",
             _ => null,
         }
-        where file is not null
+        where file is not null && !Platform.Current.CanHideArguments
         select $"{one.Source.Place}: other users of this machine can see the password: move it to {file}";
 
     /// <summary>

@@ -61,25 +61,42 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         return int.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
     }
 
-    /// <summary>The kernel shows the arguments from the memory of the process. .NET has its own copy.</summary>
-    public override unsafe void HideArgumentsAfter(string argument)
+    public override bool CanHideArguments => !FindShownArguments().IsEmpty;
+
+    public override void HideArgumentsAfter(string argument)
+    {
+        Span<byte> line = FindShownArguments();
+        byte[] last = Encoding.UTF8.GetBytes($"\0{argument}\0");
+        if (line.IndexOf(last) is >= 0 and var at)
+        {
+            line[(at + last.Length)..].Clear();
+        }
+    }
+
+    public override void HideInArguments(string text)
+    {
+        Span<byte> line = FindShownArguments();
+        byte[] end = Encoding.UTF8.GetBytes($"{text}\0"); // the text can follow an option and '='
+        if (line.IndexOf(end) is >= 0 and var at)
+        {
+            line.Slice(at, end.Length - 1).Fill((byte)'*');
+        }
+    }
+
+    /// <summary>The kernel shows the arguments from this memory of the process. .NET has its own copy.</summary>
+    private static unsafe Span<byte> FindShownArguments()
     {
         const int ArgumentsAt = 45; // proc_pid_stat(5): arg_start and arg_end, counted from the field after the name
         string status = File.ReadAllText("/proc/self/stat");
         string[] fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
         if (fields.Length <= ArgumentsAt + 1)
         {
-            return; // an emulator, such as qemu
+            return []; // an emulator, such as qemu
         }
 
         nuint start = nuint.Parse(fields[ArgumentsAt], CultureInfo.InvariantCulture);
         nuint end = nuint.Parse(fields[ArgumentsAt + 1], CultureInfo.InvariantCulture);
-        Span<byte> line = new((void*)start, (int)(end - start));
-        byte[] last = Encoding.UTF8.GetBytes($"\0{argument}\0");
-        if (line.IndexOf(last) is >= 0 and var at)
-        {
-            line[(at + last.Length)..].Clear();
-        }
+        return new((void*)start, (int)(end - start));
     }
 
     public override Guid ReadBootId()

@@ -43,6 +43,12 @@ internal abstract class Platform
     /// <summary>Removes the rest of the command line from the list of processes, where the system allows that.</summary>
     public virtual void HideArgumentsAfter(string argument) { }
 
+    /// <summary>Replaces a text of the command line with asterisks in the list of processes, where the system allows that.</summary>
+    public virtual void HideInArguments(string text) { }
+
+    /// <summary>Whether the system lets a process change its command line in the list of processes.</summary>
+    public virtual bool CanHideArguments => false;
+
     /// <summary>An id that changes at each boot; empty if it is unknown.</summary>
     public virtual Guid ReadBootId() => Guid.Empty;
 

@@ -25,6 +25,7 @@ if (parsed.Errors.Count > 0 && RedisServerArguments.Explain(args, parsed.Unmatch
     return terminal.Fail(string.Join(Environment.NewLine, advice), ExitCode.BadConfiguration);
 }
 
+PasswordArguments.Hide(parsed);
 var isServer = parsed.CommandResult.Command.Name is "serve" or "proxy";
 if (isServer)
 {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Configuration;
-using Holdfast.Systems;
 
 namespace Holdfast.Cli;
 
@@ -28,15 +27,6 @@ internal static class RedisServerOption
         Array.IndexOf(arguments, Option.Name) + 1 is > 0 and var rest
             ? [.. arguments[..rest], .. arguments[rest..].Select(argument => Shield + argument)]
             : arguments;
-
-    /// <summary>Redis, too, keeps its password out of the list of processes.</summary>
-    public static void HideFromOtherUsers(ParseResult parsed)
-    {
-        if (parsed.GetResult(Option) is not null)
-        {
-            Platform.Current.HideArgumentsAfter(Option.Name);
-        }
-    }
 
     /// <summary>Returns null without the option.</summary>
     public static RedisTranslation? Translate(ParseResult parsed, bool isContainer) =>

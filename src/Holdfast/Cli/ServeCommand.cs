@@ -26,7 +26,6 @@ internal static class ServeCommand
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, bool replacesKask, CancellationToken cancellation)
     {
         StoredSockets.TakeOver();
-        RedisServerOption.HideFromOtherUsers(parsed);
         var file = ConfigCommand.FileOf(parsed);
         ConfigCommand.WarnOfUnreadFile(terminal, parsed);
         var configuration = ConfigCommand.Read(parsed);

@@ -31,7 +31,7 @@ public sealed class PostgresSettingsTests
         Assert.Contains(warning, Assert.Single(Reading.Load($"postgres.url: {Url}\n{yaml}").Warnings), StringComparison.Ordinal);
 
     [Fact]
-    public void A_password_on_the_command_line_gets_a_warning()
+    public void A_password_on_the_command_line_gets_no_warning_where_Holdfast_hides_it()
     {
         var configuration = ConfigurationLoader.Load(
             "f.yaml",
@@ -40,6 +40,6 @@ public sealed class PostgresSettingsTests
             [("--postgres", "postgres.url", Url)]
         );
 
-        Assert.Contains("password_file", Assert.Single(configuration.Warnings), StringComparison.Ordinal);
+        Assert.Empty(configuration.Warnings);
     }
 }

@@ -1,0 +1,11 @@
+using Holdfast.Postgres.Connecting;
+
+namespace Holdfast.Configuration;
+
+/// <summary>Tells whether the address of another server contains a password. An address that cannot be read has none.</summary>
+internal static class UrlPasswords
+{
+    public static bool IsInDatabaseUrl(string text) => Destination.HasPassword(text);
+
+    public static bool IsInRedisUrl(string text) => RedisUrl.TryParse(text, out _)?.Password is not null;
+}
