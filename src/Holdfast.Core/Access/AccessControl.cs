@@ -34,7 +34,7 @@ internal sealed class AccessControl
     /// <summary>Whether callers can have tokens. The password counts as one.</summary>
     public bool HasTokens => _list is not null || _passwords is not null || _users is not null;
 
-    /// <summary>True if the access file is the only way to log in, and has only comments.</summary>
+    /// <summary>True if the access file is the only way to log in, and lists no caller.</summary>
     public bool AdmitsNobody => _list is { Count: 0 } && _passwords is null && _users is null;
 
     /// <summary>Returns null if the configuration restricts nobody.</summary>

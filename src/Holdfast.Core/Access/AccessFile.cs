@@ -8,8 +8,7 @@ internal static class AccessFile
 {
     private const int MaxBytes = 4 * 1024 * 1024;
 
-    /// <summary>Keeps a file from becoming empty when its last token is deleted.</summary>
-    private const string Heading = "# The callers of Holdfast. To revoke a token, delete its line. Keep this comment.";
+    private const string Heading = "# The callers of Holdfast. To revoke a token, delete its line.";
 
     /// <summary>Returns null if the file has errors.</summary>
     public static AccessList? Read(string path, out IReadOnlyList<string> errors)

@@ -55,11 +55,10 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
     {
         Dictionary<string, Caller> callers = new(new ConstantTimeComparer());
         List<(int Line, string Message)> warnings = [];
-        var (number, isBlank) = (0, true);
+        var number = 0;
         foreach (var line in lines)
         {
             number++;
-            isBlank &= line.AsSpan().Trim(" \t").IsEmpty;
             var fields = AccessLine.Split(line);
             if (fields.Count == 0)
             {
@@ -138,16 +137,7 @@ internal sealed class AccessList(Dictionary<string, Caller> callers)
             }
         }
 
-        if (isBlank) // an editor may have emptied the file to write it again
-        {
-            errors.Add(
-                (
-                    1,
-                    "the file is empty, which can be an accident; to admit no caller, write a comment into it, such as '# nobody'"
-                )
-            );
-        }
-        else if (callers.Count == 0)
+        if (callers.Count == 0)
         {
             warnings.Add((1, $"the file {NoCaller}"));
         }

@@ -4,7 +4,7 @@ using Holdfast.Systems;
 namespace Holdfast.Hosting.Reloading;
 
 /// <summary>Differs whenever a file has changed, or its path leads to another one.</summary>
-/// <param name="Hash">Null for a file that is missing, empty or unreadable. A copy can keep the size and the time, so these do not suffice.</param>
+/// <param name="Hash">Null for a file that is missing or unreadable. A copy can keep the size and the time, so these do not suffice.</param>
 /// <param name="EndsLine">False if the writer may have paused within a line.</param>
 internal readonly record struct FileStamp(string? Hash, DateTime Written, bool EndsLine)
 {
@@ -15,13 +15,17 @@ internal readonly record struct FileStamp(string? Hash, DateTime Written, bool E
     {
         try
         {
-            // A pipe or a device has no length. Opening it could block, or take away another reader's bytes.
             if (
-                new FileInfo(Platform.Current.RealPath(path))
-                is not { Exists: true, LinkTarget: null, Length: > 0 and <= MaxBytes } file
+                new FileInfo(Platform.Current.RealPath(path)) is not { Exists: true, LinkTarget: null, Length: <= MaxBytes } file
             )
             {
                 return default;
+            }
+
+            // A pipe or a device has no length. Opening it could block, or take away another reader's bytes.
+            if (file.Length == 0)
+            {
+                return new(Hash: "", Written: default, EndsLine: false);
             }
 
             using FileStream stream = new(file.FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);

@@ -83,13 +83,14 @@ public sealed class AccessListTests
     }
 
     [Fact]
-    public void A_blank_file_is_an_error()
+    public void A_blank_file_admits_nobody()
     {
         List<(int Line, string Message)> errors = [];
 
-        AccessList.Parse(["", " "], errors);
+        var list = AccessList.Parse(["", " "], errors);
 
-        Assert.Contains("no caller", Assert.Single(errors).Message, StringComparison.Ordinal);
+        Assert.Equal((0, 0), (errors.Count, list.Count));
+        Assert.Contains("no caller", Assert.Single(list.Warnings).Message, StringComparison.Ordinal);
     }
 
     [Fact]

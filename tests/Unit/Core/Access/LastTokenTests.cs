@@ -6,8 +6,10 @@ namespace Holdfast.Tests.Access;
 
 public sealed class LastTokenTests
 {
-    [Fact]
-    public async Task Deleting_its_line_revokes_it_and_opens_nothing_also_after_a_restart()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Deleting_its_line_revokes_it_and_opens_nothing_also_after_a_restart(bool emptiesFile)
     {
         using TemporaryFolder folder = new();
         var (path, line) = (folder.Combine("access"), AccessList.Format("wiki", "token"u8, "read", []));
@@ -16,7 +18,7 @@ public sealed class LastTokenTests
         await using var open = await running.ConnectAsync();
         Assert.Equal(["+OK", "$-1"], await open.PipelineAsync("AUTH token", "GET k"));
 
-        File.WriteAllLines(path, File.ReadAllLines(path).Except([line]));
+        File.WriteAllLines(path, emptiesFile ? [] : File.ReadAllLines(path).Except([line]));
         running.Server.Reload();
 
         Assert.StartsWith("-NOAUTH", await open.AskAsync("GET", "k"));

@@ -52,6 +52,27 @@ public sealed class RenewedFilesTests : IDisposable
         Assert.Equal("+OK", await client.TellAsync("AUTH shop-token"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_access_file_that_stays_empty_admits_nobody(bool isMissingFirst)
+    {
+        var path = _folder.Write("access", Holdfast.Access.AccessList.Format("wiki", "token"u8, "read", []) + "\n");
+        await using var server = await EmbeddedServer.StartAsync(options => options.AccessFile = path, _time);
+        if (isMissingFirst)
+        {
+            File.Delete(path);
+            await UntilStatusAsync(server, "The change of access.file is not in use");
+        }
+
+        Assert.Equal(404, (await server.SendAsync("GET", "k", null, "Authorization: Bearer token")).Status);
+
+        _folder.Write("access", "");
+
+        await UntilStatusAsync(server, "lists no caller");
+        Assert.Equal(401, (await server.SendAsync("GET", "k", null, "Authorization: Bearer token")).Status);
+    }
+
     [Fact]
     public async Task A_certificate_is_taken_when_its_key_has_come_too()
     {
