@@ -103,6 +103,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
             loader._warnings.AddRange(redis.Warnings);
         }
 
+        loader.ApplyForeignPassword(isContainer, isRedisServer: redis is not null);
         if (isContainer)
         {
             ContainerDefaults.Apply(loader._options, loader._sources);
@@ -113,7 +114,6 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         loader._options.Move.ReadPassword = loader._options.ReaderOf("move.password");
         loader._options.Move.ReadSentinelPassword = loader._options.ReaderOf("move.sentinel_password");
         loader.CheckRules();
-        loader._options.ForeignPasswordWarning = ForeignPasswords.FindWarning(loader._options, environment);
         var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);
         var warnings = ConfigurationWarnings.Find(loader._options, loader._written).Concat(loader._warnings).Take(MaxErrors);
         return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)
@@ -236,6 +236,32 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
             {
                 AddError(source.Line, $"{source.Place}: there is no setting of this name{SettingSuggestions.Find(name, setting => setting.Variable)}");
             }
+        }
+    }
+
+    /// <summary>A container never serves without a password that it was given.</summary>
+    /// <param name="isRedisServer">
+    /// <c>redis-server</c> reads no such variable, so its clients may send no password. Requiring one could log their users out.
+    /// </param>
+    private void ApplyForeignPassword(bool isContainer, bool isRedisServer)
+    {
+        if (ForeignPasswords.FindUnused(_options, environment) is not { } name)
+        {
+            return;
+        }
+
+        SettingSource source = new(name, int.MaxValue, IsExplicit: true);
+        if (!isContainer)
+        {
+            _options.ForeignPasswordWarning = ForeignPasswords.DescribeIgnored(name);
+        }
+        else if (!isRedisServer && ForeignPasswords.SettingOf(name) is { } setting)
+        {
+            TryApply(setting, new SettingEntry(setting.Path, source.Line, EntryKind.Variable, environment[name]) { IsExact = !setting.IsPath }, source);
+        }
+        else
+        {
+            AddError(source.Line, ForeignPasswords.DescribeRefused(name));
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class HoldfastOptions
     /// <summary>The secrets that come from a file, by the path of their own setting.</summary>
     public Dictionary<string, SecretFile> Secrets { get; } = [];
 
-    /// <summary>Not a setting: the result of <see cref="ForeignPasswords.FindWarning"/>, for the status.</summary>
+    /// <summary>Not a setting: the result of <see cref="ForeignPasswords.DescribeIgnored"/>, for the status.</summary>
     public string? ForeignPasswordWarning;
 
     public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null || Users is { Anonymous: null };
