@@ -130,6 +130,16 @@ internal static class CrossSiteGuard
     /// <summary>Browsers send the Origin header with every write of a page. Other clients do not send this header.</summary>
     public static bool HasOrigin(HttpRequest request) => request.Headers.Origin.Count > 0;
 
+    /// <summary>
+    /// True if a browser has reached loopback under a name that is not this machine's. A sidecar also sends foreign names to loopback, so
+    /// the name alone does not suffice.
+    /// </summary>
+    public static bool IsRebound(HttpRequest request) =>
+        IsFromBrowser(request.Headers)
+        && request.HttpContext.Connection.LocalIpAddress is { } local
+        && IPAddress.IsLoopback(local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local)
+        && !NamesThisMachine(request);
+
     /// <summary>True for <c>localhost</c>, <c>127.0.0.0/8</c> and <c>[::1]</c>: no page can have such a name.</summary>
     public static bool NamesLoopback(HttpRequest request)
     {
@@ -146,4 +156,14 @@ internal static class CrossSiteGuard
         NamesLoopback(request)
         || request.Host.Host.Equals("host.docker.internal", StringComparison.OrdinalIgnoreCase)
         || request.Host.Host.Equals("host.containers.internal", StringComparison.OrdinalIgnoreCase);
+
+    /// <remarks>
+    /// A browser sends the headers <c>Sec-Fetch-*</c> only to secure origins, and a page on plain HTTP with a foreign name is none. So
+    /// the language and the user agent count too. Node's <c>fetch</c> also sends a language, but it is the only client that sends
+    /// <c>Sec-Fetch-Mode</c> without <c>Sec-Fetch-Site</c>. A page cannot imitate that, because it may not set these two headers.
+    /// </remarks>
+    private static bool IsFromBrowser(IHeaderDictionary headers) =>
+        headers.ContainsKey("Sec-Fetch-Site")
+        || ((headers.AcceptLanguage.Count > 0 || headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal))
+            && !headers.ContainsKey("Sec-Fetch-Mode"));
 }

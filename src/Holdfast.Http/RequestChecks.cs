@@ -34,7 +34,8 @@ internal sealed class RequestChecks(
 
     /// <summary>True for a request that a web page may have sent. The listener for sessions refuses such requests.</summary>
     public bool IsWebPage(HttpRequest request) =>
-        CrossSiteGuard.HasOrigin(request) || (options.OnlyLoopbackHosts && !CrossSiteGuard.NamesThisMachine(request));
+        CrossSiteGuard.HasOrigin(request)
+        || (options.OnlyLoopbackHosts ? !CrossSiteGuard.NamesThisMachine(request) : CrossSiteGuard.IsRebound(request));
 
     /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
     /// <param name="caller">Null if everybody may do everything.</param>

@@ -31,8 +31,8 @@ internal sealed class ServiceOptions
     public bool HasTlsOnListenPort => TlsCertificatePath is not null && TlsPort is null;
 
     /// <summary>
-    /// Whether a request is answered 403 if its <c>Host</c> does not name this machine. Not a setting: true while the service listens on
-    /// loopback without a configuration file.
+    /// Whether any request is answered 403 if its <c>Host</c> does not name this machine, and not only a browser's. Not a setting: true
+    /// while the service listens on loopback without a configuration file.
     /// </summary>
     public bool OnlyLoopbackHosts;
 

@@ -67,10 +67,34 @@ public sealed class CrossSiteGuardTests
         }
     }
 
-    private static async Task<RawResponse> SendAsync(Uri address, string host)
+    [Fact]
+    public async Task With_a_configuration_file_a_browser_needs_a_local_Host_and_other_clients_do_not()
+    {
+        const string Browser = "User-Agent: Mozilla/5.0 (X11; Linux x86_64)\r\nAccept-Language: en-US,en;q=0.9\r\n";
+        using TemporaryFolder folder = new();
+        folder.Write("any.yaml", "listen_address: 127.0.0.1\nlisten_port: 0\nadmin.listen_port: 0\n");
+        await using var process = HoldfastProcess.Start(folder.Path, ["serve", "--config", "any.yaml"]);
+        var (main, _) = await process.ServingAsync();
+
+        foreach (var (host, headers, status) in ((string, string, int)[])
+        [
+            ("example.org", Browser, 403),
+            ("example.org", Browser + "Sec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin\r\n", 403),
+            ("example.org", "User-Agent: node\r\nAccept-Language: *\r\n", 403), // a page that imitates Node
+            ("example.org", "User-Agent: node\r\nAccept-Language:\r\n", 403),
+            ("localhost:8080", Browser, 404),
+            ("sessions.svc", "User-Agent: node\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors\r\n", 404),
+            ("sessions.svc", "User-Agent: wikimedia/multi-http-client v1.1\r\nX-Forwarded-Proto: https\r\n", 404),
+        ])
+        {
+            Expect.Problem(await SendAsync(main, host, headers), status, Target);
+        }
+    }
+
+    private static async Task<RawResponse> SendAsync(Uri address, string host, string headers = "")
     {
         await using var client = await RawClient.ConnectAsync(address);
-        await client.SendTextAsync($"GET {Target} HTTP/1.1\r\nHost: {host}\r\n\r\n");
+        await client.SendTextAsync($"GET {Target} HTTP/1.1\r\nHost: {host}\r\n{headers}\r\n");
         return await client.ReadResponseAsync();
     }
 }
