@@ -29,6 +29,9 @@ internal sealed record LoadedConfiguration(
     /// <summary>Those of the warnings that say where clients are served.</summary>
     public IReadOnlyList<string> ListenerWarnings { get; init; } = [];
 
+    /// <summary>Why no server may start. Other commands ignore it, because they may lack the options and variables of the server.</summary>
+    public string? ListenerError { get; init; }
+
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);
 }
 
@@ -119,6 +122,9 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)
         {
             OutOfReach = loader._outOfReach,
+            ListenerError = ProtectedMode.FindError(loader._options, loader._outOfReach.Contains("redis.password_file")) is { } exposed
+                ? $"{loader._sources["redis.listen_address"].Place}: redis.listen_address: {exposed}"
+                : null,
             ListenerWarnings = [.. ConfigurationWarnings.FindMisdirected(loader._options, loader._written)],
         };
     }

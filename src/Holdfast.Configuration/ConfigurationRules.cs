@@ -250,6 +250,6 @@ internal static class ConfigurationRules
         return left.Intersect(right).Any() || left.Concat(right).Any(IsAnyAddress);
 
         static string Normalize(string address) => address is "localhost" ? "127.0.0.1" : address.Trim('[', ']');
-        static bool IsAnyAddress(string address) => address is "" or "0.0.0.0" or "::";
+        static bool IsAnyAddress(string address) => address is "" or "0.0.0.0" or "::" or Hosts.AllOfIPv6;
     }
 }

@@ -39,6 +39,12 @@ internal static class ContainerDefaults
             options.Storage.Embedded.Path = FindDataFolder();
         }
 
+        // As in the images of Redis, the network of the container decides who can connect.
+        if (sources.TryAdd("redis.protected_mode", s_source))
+        {
+            options.Redis.IsProtected = false;
+        }
+
         // Whoever asks for a socket may want no port.
         if (options.Redis.Socket is null && sources.TryAdd("redis.listen_port", s_source))
         {

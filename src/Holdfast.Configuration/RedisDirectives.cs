@@ -10,7 +10,7 @@ internal static partial class RedisDirectives
         ("requirepass", "set redis.password_file or redis.password, or the variable HOLDFAST__REDIS__PASSWORD"),
         ("port", "give --redis PORT, or set redis.listen_port"),
         ("bind", "give --redis ADDRESS:PORT, or set redis.listen_address"),
-        ("protected-mode", "Redis clients are served on loopback, unless you set redis.listen_address"),
+        ("protected-mode", "set redis.protected_mode"),
         ("unixsocket", "give --redis PATH, or set redis.socket"),
         ("unixsocketperm", "set redis.socket_mode, and redis.socket_group"),
         ("aclfile user", "set access.file; 'holdfast token' writes its lines, and keeps a user's password with --ask-password"),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 
 namespace Holdfast.Configuration;
 
@@ -11,12 +12,12 @@ internal sealed class RedisTranslation
     private readonly List<string> _unneeded = [];
     private readonly RedisLineReader _read;
     private readonly RedisAccess _access;
-    private bool _isProtected;
+    private readonly bool _isContainer;
 
     /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
     public RedisTranslation(RedisLineReader read, bool isContainer)
     {
-        (Errors, Warnings, _read, _isProtected) = ([.. read.Errors], [.. read.Warnings], read, !isContainer);
+        (Errors, Warnings, _read, _isContainer) = ([.. read.Errors], [.. read.Warnings], read, isContainer);
         read.Lines.ForEach(line => _last[line.Name] = line);
         var password = _last.GetValueOrDefault("requirepass")?.Values is [[_, ..] text] ? text : null;
         _access = new(password, hasAllChannelsAtFirst: Has("acl-pubsub-default", "allchannels"));
@@ -51,6 +52,7 @@ internal sealed class RedisTranslation
         SetDefault("shutdown.drain", () => options.Shutdown.Drain = TimeSpan.Zero); // no balancer asks /readyz
         SetDefault("redis.listen_port", () => redis.ListenPort = Has("port", "0") ? null : RedisOptions.UsualPort);
         SetDefault("redis.listen_address", () => redis.ListenAddress = "::");
+        SetDefault("redis.protected_mode", () => redis.IsProtected = !_isContainer);
         options.Storage.Embedded.ListsByDefault = true;
         if (WorkingFolder is not null)
         {
@@ -62,7 +64,7 @@ internal sealed class RedisTranslation
             Errors.Add(error);
         }
 
-        if (_isProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
+        if (redis.IsProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
         {
             redis.ListenAddress = "localhost";
             Warnings.Add("protected-mode: only clients on loopback are served: set requirepass to serve the others");
@@ -105,21 +107,25 @@ internal sealed class RedisTranslation
     private static FormatException Refuse(string remedy) => new($"Holdfast cannot honour this: {remedy}");
 
     /// <summary>A dash marks an address that the machine may lack. Holdfast allows that for the wildcard and for localhost.</summary>
-    private static string AddressesOf(RedisLine bind) =>
-        string.Join(' ', bind.Values).Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, ..] addresses
-            ? string.Join(
-                ',',
-                addresses.Select(address =>
-                    address.TrimStart('-') switch
-                    {
-                        "*" => "0.0.0.0",
-                        "::*" => "::",
-                        "::1" when address[0] == '-' => "localhost",
-                        var other => other,
-                    }
-                )
-            )
+    /// <remarks>On Redis, the wildcard of IPv6 serves no client of IPv4.</remarks>
+    private static string AddressesOf(RedisLine bind)
+    {
+        var addresses = string.Join(' ', bind.Values).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var hasAllOfIPv4 = addresses.Any(address => address.TrimStart('-') is "*" or "0.0.0.0");
+        return addresses.Length > 0
+            ? string.Join(',', addresses.Select(HostOf))
             : throw Refuse("to open no port, write 'port 0'");
+
+        string HostOf(string address) =>
+            address.TrimStart('-') switch
+            {
+                "*" => "0.0.0.0",
+                "::1" when address[0] == '-' => "localhost",
+                var other when other == "::*" || (IPAddress.TryParse(other, out var parsed) && parsed.Equals(IPAddress.IPv6Any)) =>
+                    hasAllOfIPv4 ? "::" : Hosts.AllOfIPv6,
+                var other => other,
+            };
+    }
 
     /// <summary>Returns null unless a setting may do something else than its writer expects.</summary>
     private static string? FindSurprise((string Path, string Text) setting) =>
@@ -127,9 +133,6 @@ internal sealed class RedisTranslation
         {
             ("redis.password", var text) when text != text.Trim() =>
                 "begins or ends with white space, such as a carriage return. As in Redis, that is part of the password: remove it if authentication fails",
-            ("redis.listen_address", var text)
-                when Hosts.Split(text) is var hosts && hosts.Contains("::") && !hosts.Contains("0.0.0.0") =>
-                "unlike Redis, Holdfast also serves all IPv4 addresses on the wildcard of IPv6: name each address to prevent that",
             _ => null,
         };
 
@@ -174,10 +177,6 @@ internal sealed class RedisTranslation
         {
             _access.Rename(line);
         }
-        else if (line.Name == "protected-mode")
-        {
-            _isProtected = line.IsYes;
-        }
         else if (line.Name == "maxmemory-policy" && !line.Is("noeviction"))
         {
             Warnings.Add($"{line}: Holdfast evicts no key, so a cache without TTLs fills the disk: keep caches in Redis");
@@ -221,6 +220,7 @@ internal sealed class RedisTranslation
             "requirepass" => line.Value == "" ? [] : [("redis.password", line.Value)],
             "port" => line.Is("0") ? [] : [("redis.listen_port", line.Value)],
             "bind" => [("redis.listen_address", AddressesOf(line))],
+            "protected-mode" => [("redis.protected_mode", line.IsYes ? "true" : "false")],
             "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_read.Folder, line.Value))],
             "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
             "dir" => _read.Folder == "" ? [] : [("storage.embedded.path", _read.Folder)],

@@ -21,6 +21,9 @@ internal sealed class RedisOptions
     /// <summary>Null for none. It holds for HTTP too. From a file, it has a password on each line.</summary>
     public string? Password;
 
+    /// <summary>Whether clients beyond loopback must authenticate.</summary>
+    public bool IsProtected = true;
+
     /// <summary>The path of a Unix socket; null for none.</summary>
     public string? Socket;
     public UnixFileMode SocketMode =

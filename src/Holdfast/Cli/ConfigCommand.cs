@@ -157,6 +157,12 @@ internal static class ConfigCommand
             return false;
         }
 
+        if (checksListeners && configuration.ListenerError is { } error)
+        {
+            messages.ListErrors([error]);
+            return false;
+        }
+
         var skipped = checksListeners ? [] : configuration.ListenerWarnings;
         messages.Warn(FindWarnings(configuration).Where(warning => !skipped.Contains(warning)));
         if (checksListeners)

@@ -19,8 +19,7 @@ internal sealed class ClientPort(string protocol, string hosts, int number, Serv
     public ServerCertificate? Certificate => certificate;
 
     /// <summary>The addresses of the configuration. Reading them first resolves the names.</summary>
-    public IReadOnlyList<IPEndPoint> Wanted =>
-        field ??= [.. ListenAddress.ResolveAll(hosts).Select(address => new IPEndPoint(address, Number))];
+    public IReadOnlyList<IPEndPoint> Wanted => field ??= [.. ListenAddress.ListEndPoints(hosts, Number)];
 
     /// <summary>With the real port; known once the server has started.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints => _bound;

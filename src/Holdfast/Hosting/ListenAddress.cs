@@ -29,19 +29,31 @@ internal static class ListenAddress
         var all = Hosts
             .Split(hosts)
             .SelectMany<string, IPAddress>(host =>
-                host == "localhost" ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [Resolve(host, 0).Address]
+                host switch
+                {
+                    "localhost" => [IPAddress.Loopback, IPAddress.IPv6Loopback],
+                    Hosts.AllOfIPv6 => Socket.OSSupportsIPv6 || hosts == host ? [IPAddress.IPv6Any] : [],
+                    _ => [Resolve(host, 0).Address],
+                }
             )
             .Distinct()
             .ToList();
         return [.. all.Where(address => !all.Exists(other => Covers(other, address))).OrderBy(IPAddress.IPv6Loopback.Equals)];
 
-        static bool Covers(IPAddress wildcard, IPAddress address) =>
+        bool Covers(IPAddress wildcard, IPAddress address) =>
             !wildcard.Equals(address)
             && (
-                wildcard.Equals(IPAddress.IPv6Any)
+                (wildcard.Equals(IPAddress.IPv6Any) && (address.AddressFamily == AddressFamily.InterNetworkV6 || !IsIPv6Only(hosts)))
                 || (wildcard.Equals(IPAddress.Any) && address.AddressFamily == AddressFamily.InterNetwork)
             );
     }
+
+    /// <summary>What a port binds for a list of hosts.</summary>
+    public static IEnumerable<IPEndPoint> ListEndPoints(string hosts, int port) =>
+        ResolveAll(hosts)
+            .Select(address =>
+                address.Equals(IPAddress.IPv6Any) && IsIPv6Only(hosts) ? new IPv6OnlyEndPoint(port) : new IPEndPoint(address, port)
+            );
 
     /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>
     /// <remarks>The wildcard of IPv6 takes IPv4 too, and a container often has no <c>::1</c>.</remarks>
@@ -53,4 +65,6 @@ internal static class ListenAddress
                 : endPoint.Address;
         return new($"{(secure ? "https" : "http")}://{new IPEndPoint(address, endPoint.Port)}");
     }
+
+    private static bool IsIPv6Only(string hosts) => Hosts.Split(hosts).Contains(Hosts.AllOfIPv6);
 }

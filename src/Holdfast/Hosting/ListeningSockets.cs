@@ -40,7 +40,7 @@ internal static class ListeningSockets
     public static Socket Bind(EndPoint endpoint) =>
         InheritedSockets.Find(endpoint)
         ?? StoredSockets.Current?.Open(endpoint)
-        ?? SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+        ?? IPv6OnlyEndPoint.Bind(endpoint);
 
     /// <param name="isBare">True for the listeners of Redis clients.</param>
     public static BareSockets CreateFactory(IServiceProvider services, Func<EndPoint, bool> isBare)

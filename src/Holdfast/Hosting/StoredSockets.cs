@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Holdfast.Hosting;
 
@@ -50,7 +49,7 @@ internal sealed class StoredSockets
     public void KeepOnly(IEnumerable<EndPoint> addresses)
     {
         _wanted = [.. addresses.Where(address => address is not IPEndPoint { Port: 0 })]; // the next process would choose another port
-        foreach (var socket in _sockets.Where(socket => !_wanted.Contains(socket.LocalEndPoint) || HasLostFile(socket)).ToList())
+        foreach (var socket in _sockets.Where(socket => !IsWanted(socket) || HasLostFile(socket)).ToList())
         {
             _closed.Add($"{socket.LocalEndPoint}");
             _sockets.Remove(socket);
@@ -73,7 +72,7 @@ internal sealed class StoredSockets
         _wanted = [.. _wanted.Where(wanted => !wanted.Equals(address))];
         if (_sockets.Find(socket => address.Equals(socket.LocalEndPoint)) is not { } owned)
         {
-            _sockets.Add(owned = SocketTransportOptions.CreateDefaultBoundListenSocket(address));
+            _sockets.Add(owned = IPv6OnlyEndPoint.Bind(address));
         }
 
         return InheritedSockets.Borrow(owned.Handle);
@@ -97,6 +96,8 @@ internal sealed class StoredSockets
 
     /// <summary>Refuses connections from now on, and resets those that wait.</summary>
     public void CloseAll() => KeepOnly([]);
+
+    private bool IsWanted(Socket socket) => _wanted.Any(address => IPv6OnlyEndPoint.Fits(socket, address));
 
     /// <summary>No client can reach a Unix socket whose file was removed.</summary>
     private static bool HasLostFile(Socket socket) =>

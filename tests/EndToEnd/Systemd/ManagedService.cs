@@ -85,7 +85,7 @@ internal sealed class ManagedService : IDisposable
     public async Task AssertChangesTakeEffectAsync(IServiceManager manager)
     {
         (int oldPort, HttpPort) = (HttpPort, Ports.Free());
-        Configure(redisAddress: "0.0.0.0");
+        Configure(redisAddress: "0.0.0.0", more: "redis.protected_mode: false");
         Assert.True(await IsRefusedAsync(RedisPort, "127.0.0.2"));
 
         await manager.EndProcessAsync(isCrash: false);

@@ -22,6 +22,7 @@ public sealed class ClientPortTests
     [InlineData("127.0.0.1, localhost", "127.0.0.1 ::1")]
     [InlineData("[localhost, 0.0.0.0]", "0.0.0.0 ::1")]
     [InlineData("[0.0.0.0, '[::]']", "::")]
+    [InlineData("[localhost, '::*']", "127.0.0.1 ::")]
     public void Each_address_is_bound_once_and_the_shown_configuration_has_them_all(string written, string bound)
     {
         var shown = string.Join('\n', Reading.Load($"redis.listen_address: {written}").Show().Select(line => line.Setting));
@@ -87,6 +88,22 @@ public sealed class ClientPortTests
             () => server.Log.Contains($"Another program listens on [::1]:{taken}", StringComparison.Ordinal),
             "the warning"
         );
+    }
+
+    [Fact]
+    public void The_wildcard_of_IPv6_in_a_redis_conf_takes_no_client_of_IPv4()
+    {
+        Assert.SkipUnless(Socket.OSSupportsIPv6, "This machine has no IPv6.");
+        RedisTranslation redis = new(new(["--bind", "::"]), isContainer: true);
+        var options = ConfigurationLoader.Load("none", () => Stream.Null, new Dictionary<string, string>(), redis: redis).Options;
+        var address = Assert.Single(new ClientPort("Redis", options.Redis.ListenAddress, 0, null, TimeProvider.System).Wanted);
+
+        using var socket = ListeningSockets.Bind(address);
+
+        var bound = (IPEndPoint)socket.LocalEndPoint!;
+        Assert.Equal((IPAddress.IPv6Any, false), (bound.Address, socket.DualMode));
+        Assert.True(IPv6OnlyEndPoint.Fits(socket, new IPv6OnlyEndPoint(bound.Port)));
+        Assert.False(IPv6OnlyEndPoint.Fits(socket, bound));
     }
 
     [Theory]
