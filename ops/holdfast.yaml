@@ -18,6 +18,10 @@ listen_address: 127.0.0.1
 #  listen_port: 6379
 #  password_file: /run/credentials/holdfast.service/password   # see docs/operate/security.md
 
+# Beside Redis clients, HTTP clients get sessions only with this setting.
+#http:
+#  enabled: true
+
 # How long a session lives when its request does not say.
 #default_ttl: 1d
 

@@ -17,7 +17,7 @@ public sealed class HoldfastFixture : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         // Sessions in Holdfast: port 0 takes a free one.
-        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--redis", "0", "--data", "data"])
+        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--redis", "0", "--http", "on", "--data", "data"])
         {
             WorkingDirectory = _folder.FullName,
             Environment = { ["HOLDFAST__ADMIN__LISTEN_PORT"] = "0", ["HOLDFAST__LOG_LEVEL"] = "info" },

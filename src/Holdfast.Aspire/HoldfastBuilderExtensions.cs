@@ -40,6 +40,7 @@ public static class HoldfastBuilderExtensions
             .WithEndpoint(name: HoldfastResource.RedisName, scheme: "tcp", env: "HOLDFAST__REDIS__LISTEN_PORT")
             .WithHttpEndpoint(name: HoldfastResource.HttpName, env: "HOLDFAST__LISTEN_PORT")
             .WithHttpEndpoint(name: HoldfastResource.AdminName, env: "HOLDFAST__ADMIN__LISTEN_PORT")
+            .WithEnvironment("HOLDFAST__HTTP__ENABLED", "true") // the resource offers both protocols
             .WithEnvironment("HOLDFAST__SHUTDOWN__DRAIN", "0s") // no load balancer has to notice the stop
             .WithEnvironment(context => SetStorage(holdfast, context.EnvironmentVariables))
             .WithHttpHealthCheck("/readyz", endpointName: HoldfastResource.AdminName);

@@ -21,6 +21,8 @@ internal static class ContainerDefaults
         "/bitnami",
     ];
 
+    private static readonly string[] s_redisListener = ["redis.listen_address", "redis.listen_port", "redis.tls_port", "redis.socket"];
+
     private static readonly SettingSource s_source = SettingSource.Default with { Place = "default of --container" };
 
     /// <summary>Replaces the built-in file, which names loopback.</summary>
@@ -37,6 +39,12 @@ internal static class ContainerDefaults
         if (sources.TryAdd("storage.embedded.path", s_source))
         {
             options.Storage.Embedded.Path = FindDataFolder();
+        }
+
+        // While nobody has chosen a Redis listener, both protocols have the same addresses, and so admit the same clients.
+        if (!s_redisListener.Any(sources.ContainsKey) && sources.TryAdd("http.enabled", s_source))
+        {
+            options.Service.IsHttpEnabled = true;
         }
 
         // As in the images of Redis, the network of the container decides who can connect.

@@ -61,6 +61,9 @@ internal sealed class HoldfastOptions
 
     public bool RequiresLogin => (AccessFile ?? Redis.Password ?? Service.TlsClientCaPath) is not null || Users is { Anonymous: null };
 
+    /// <summary>HTTP can admit other clients than the Redis listener does, so somebody must ask for both. Kask's command line asks for HTTP.</summary>
+    public bool ServesHttpSessions => Service.IsHttpEnabled ?? (Service.ReplacesKask || !Redis.HasListener);
+
     public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys)
     {
         StoreBytes = Storage.Engine == StorageEngine.Embedded ? Storage.Embedded.MaxBytes : 0,

@@ -48,7 +48,7 @@ internal sealed class RedisTranslation
     public void ApplyDefaults(HoldfastOptions options, Dictionary<string, SettingSource> sources)
     {
         var redis = options.Redis;
-        SetDefault("http.enabled", () => options.Service.ServesHttp = false);
+        SetDefault("http.enabled", () => options.Service.IsHttpEnabled = false);
         SetDefault("shutdown.drain", () => options.Shutdown.Drain = TimeSpan.Zero); // no balancer asks /readyz
         SetDefault("redis.listen_port", () => redis.ListenPort = Has("port", "0") ? null : RedisOptions.UsualPort);
         SetDefault("redis.listen_address", () => redis.ListenAddress = "::");

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Access;
+using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Telemetry;
 using Microsoft.Extensions.Primitives;
@@ -27,6 +28,10 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
     public static ProblemDetails NotAuthorized { get; } = new(401, "not_authorized", "Not authorized", "Unable to authorize request");
 
     public static ProblemDetails Forbidden { get; } = new(403, "forbidden", "Forbidden", "Web pages may not send requests to this service");
+
+    /// <summary>A client would take a 404 for a missing session, and log its user out.</summary>
+    public static ProblemDetails NotEnabled { get; } = new(
+        403, "forbidden", "Forbidden", $"Sessions are served only to Redis clients. {Refusal.HttpNotEnabled.Remedy}") { HidesKey = true };
 
     public static ProblemDetails NotFound { get; } = new(404, "not_found", "Not found", "The value you requested was not found");
 

@@ -10,9 +10,11 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Holdfast.Http;
 
 /// <summary>Finds the reason to refuse a request for a session, before the storage is asked.</summary>
+/// <param name="isEnabled">False if the port is only for health checks and metrics.</param>
 /// <param name="access">Null to let everybody do everything.</param>
 internal sealed class RequestChecks(
     ServiceOptions options,
+    bool isEnabled,
     Limits limits,
     Refusals refusals,
     AccessControl? access,
@@ -65,6 +67,13 @@ internal sealed class RequestChecks(
         if (IsWebPage(request))
         {
             return ProblemDetails.Forbidden;
+        }
+
+        // No password is checked here, so that nobody can guess it at this port. A stranger must not change the status.
+        if (!isEnabled)
+        {
+            refusals.Report(Refusal.HttpNotEnabled, Refusals.NameOf(context.Connection.RemoteIpAddress), isLoggedIn: access is null);
+            return ProblemDetails.NotEnabled;
         }
 
         caller = access?.Find(context, out wait);

@@ -16,8 +16,10 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Holdfast.Http;
 
 /// <summary>Answers GET, HEAD, POST, PUT and DELETE of sessions, as Kask does.</summary>
+/// <param name="isEnabled">False if every request is refused.</param>
 internal sealed class SessionEndpoint(
     ServiceOptions options,
+    bool isEnabled,
     SessionService sessions,
     TimeProvider time,
     RequestMetrics metrics,
@@ -29,7 +31,7 @@ internal sealed class SessionEndpoint(
 
     private static readonly WriteResult s_tooLate = WriteResult.Unavailable("the client gave up before the storage answered");
 
-    private readonly RequestChecks _checks = new(options, sessions.Limits, sessions.Refusals, access, logger);
+    private readonly RequestChecks _checks = new(options, isEnabled, sessions.Limits, sessions.Refusals, access, logger);
     private readonly RequestTracing _spans = new(options.BaseUri);
     private readonly Limits _limits = sessions.Limits;
 

@@ -56,7 +56,11 @@ internal sealed class HoldfastProcess : IAsyncDisposable
         string[] runner, string folder, string[] arguments, params (string Name, string Value)[] environment) =>
         StartLine(
             [.. runner, s_program, .. arguments], folder,
-            [("HOLDFAST__ADMIN__SOCKET", "admin.sock"), .. environment]); // commands in the same folder find the server
+            [("HOLDFAST__ADMIN__SOCKET", "admin.sock"), .. AskForHttp(arguments), .. environment]); // commands in the same folder find the server
+
+    /// <summary>Starts Holdfast without asking for HTTP, so that a Redis listener alone has the sessions.</summary>
+    public static HoldfastProcess StartWithDefaults(string folder, params string[] arguments) =>
+        StartLine([s_program, .. arguments], folder, ("HOLDFAST__ADMIN__SOCKET", "admin.sock"), ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
 
     /// <summary>Starts any build of it by a whole command line.</summary>
     public static HoldfastProcess StartLine(string[] line, string folder, params (string Name, string Value)[] environment)
@@ -122,6 +126,10 @@ internal sealed class HoldfastProcess : IAsyncDisposable
 
         _process.Dispose();
     }
+
+    /// <summary>Many tests use both protocols of one server.</summary>
+    private static (string Name, string Value)[] AskForHttp(string[] arguments) =>
+        arguments is ["serve", ..] && !arguments.Contains("--redis-server") ? [("HOLDFAST__HTTP__ENABLED", "true")] : [];
 
     private static string Read(StringBuilder lines)
     {

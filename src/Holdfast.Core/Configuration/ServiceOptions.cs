@@ -23,7 +23,12 @@ internal sealed class ServiceOptions
 
     /// <summary>It also names the instance for commands, even without <see cref="ServesHttp"/>.</summary>
     public int ListenPort = 8080;
-    public bool ServesHttp = true;
+
+    /// <summary><c>http.enabled</c>. If it is null, the port is open, and has sessions only while there is no Redis listener.</summary>
+    public bool? IsHttpEnabled;
+
+    /// <summary>Whether the HTTP port is open, at least for health checks and metrics.</summary>
+    public bool ServesHttp => IsHttpEnabled is not false;
 
     /// <summary>Null for none. With it, <see cref="ListenPort"/> has no TLS.</summary>
     public int? TlsPort;

@@ -32,6 +32,13 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
     /// <summary>True for a command that the workers of job queues need.</summary>
     public bool IsOfQueue { get; init; }
 
+    public static Refusal HttpNotEnabled { get; } =
+        new(
+            RefusalKind.UnknownCommand,
+            "it asks for a session over HTTP, but sessions are served only to Redis clients",
+            "To serve HTTP clients too, set http.enabled to true, or add --http on."
+        );
+
     public static Refusal FlushTurnedOff { get; } =
         new(
             RefusalKind.Right,

@@ -107,7 +107,7 @@ internal static class ServeCommand
         string? storageProblem)
     {
         var configuration = ConfigCommand.FileOf(parsed) ?? "built-in ('holdfast config show' prints it)";
-        var sessions = options.Service.ServesHttp ? $"{Trimmed(server.Address)}{options.Service.BaseUri}" : server.Address.OriginalString;
+        var sessions = options.ServesHttpSessions ? $"{Trimmed(server.Address)}{options.Service.BaseUri}" : server.RedisAddresses[0].OriginalString;
 
         console.MarkupLineInterpolated($"[green]Holdfast {ReleaseInfo.Version}[/] serves sessions on [bold]{sessions}[/]");
         console.MarkupLineInterpolated($"  data           {engine.Describe()}");
@@ -117,9 +117,10 @@ internal static class ServeCommand
             console.MarkupLineInterpolated($"  for operators  {Trimmed(admin)} (/healthz /readyz /metrics)");
         }
 
-        foreach (var http in server.HttpAddresses.Skip(1))
+        foreach (var http in server.HttpAddresses.Skip(options.ServesHttpSessions ? 1 : 0))
         {
-            console.MarkupLineInterpolated($"  HTTP clients   {Trimmed(http)}{options.Service.BaseUri}");
+            var offered = options.ServesHttpSessions ? options.Service.BaseUri : " (no sessions: add --http on for them)";
+            console.MarkupLineInterpolated($"  HTTP clients   {Trimmed(http)}{offered}");
         }
 
         foreach (var redis in server.RedisAddresses)
@@ -148,10 +149,10 @@ internal static class ServeCommand
         }
 
         console.WriteLine();
-        console.WriteLine(options.Service.ServesHttp && TokenPlaceholder(options) == Password
+        console.WriteLine(options.ServesHttpSessions && TokenPlaceholder(options) == Password
             ? $"Try it from another terminal, with your Redis password as {Password}:"
             : "Try it from another terminal:");
-        foreach (var example in options.Service.ServesHttp ? HttpExamples(server.Address, options) : RedisExamples(server.Address, options))
+        foreach (var example in options.ServesHttpSessions ? HttpExamples(server.Address, options) : RedisExamples(server.RedisAddresses[0], options))
         {
             console.MarkupLineInterpolated($"  [blue]{example}[/]");
         }

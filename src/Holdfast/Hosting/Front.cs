@@ -23,6 +23,6 @@ internal sealed record Front(
 
     public ILogger Logger => Host.Logger;
 
-    /// <summary>Where sessions are served, with the real port and without a path: over HTTP, unless that is off. Known once started.</summary>
+    /// <summary>The address of the instance, with the real port and without a path: that of HTTP, unless that is off. Known once started.</summary>
     public Uri Address => Listeners.HttpAddress ?? Listeners.Redis.Addresses[0];
 }

@@ -108,7 +108,7 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _gate.Open(router.HandleAsync, instance.Health);
         _host.NoteServing(_kestrel.EndPoints);
         _logger.Serving(
-            _options.Service.ServesHttp ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : Address.OriginalString,
+            _options.ServesHttpSessions ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : RedisAddresses[0].OriginalString,
             string.Join(
                 ' ',
                 new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))

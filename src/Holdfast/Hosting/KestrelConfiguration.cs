@@ -93,7 +93,8 @@ internal sealed class KestrelConfiguration : IListeners
     public Task<string> SocketOpened => _socketOpened.Task;
 
     /// <summary>Where sessions are served; known once the server has started.</summary>
-    public IEnumerable<EndPoint> SessionEndPoints => _http.SelectMany(port => port.Shown).Concat(Redis.EndPoints);
+    public IEnumerable<EndPoint> SessionEndPoints =>
+        _options.ServesHttpSessions ? _http.SelectMany(port => port.Shown).Concat(Redis.EndPoints) : Redis.EndPoints;
 
     /// <summary>The address of the first listener that other machines can reach best.</summary>
     public EndPoint EndPointForPeers =>

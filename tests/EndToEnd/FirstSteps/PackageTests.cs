@@ -53,7 +53,7 @@ public sealed partial class PackageTests : IDisposable
     private async Task ServeSessionAsync()
     {
         int redis = Ports.Free();
-        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--redis", $"{redis}", "--data", Path.Combine(_folder.FullName, "data")])
+        ProcessStartInfo start = new("holdfast", ["serve", "--port", "0", "--redis", $"{redis}", "--http", "on", "--data", Path.Combine(_folder.FullName, "data")])
         {
             RedirectStandardError = true,
         };

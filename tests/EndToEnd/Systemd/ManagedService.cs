@@ -52,6 +52,7 @@ internal sealed class ManagedService : IDisposable
             base_uri: /
             listen_address: 127.0.0.1
             listen_port: {{HttpPort}}
+            http.enabled: true
             redis: {listen_address: {{redisAddress}}, listen_port: {{RedisPort}}}
             admin: {listen_port: {{adminPort}}, socket: admin.sock}
             shutdown: {drain: 0s, timeout: 5m}

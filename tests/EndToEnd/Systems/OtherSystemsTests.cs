@@ -15,7 +15,7 @@ public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposa
     private const string Ok = "+OK\r\n";
     private const string Hello = "$5\r\nhello\r\n";
 
-    private static readonly string[] s_serve = ["serve", "--port", "0", "--redis", "0"];
+    private static readonly string[] s_serve = ["serve", "--port", "0", "--redis", "0", "--http", "on"];
 
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new();
@@ -54,7 +54,7 @@ public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposa
     {
         var start = await wine.InAsync(_folder.Path);
         string port = $"{Ports.Free()}";
-        await using (var server = start(["serve", "--port", port, "--redis", "0", "--data", Data]))
+        await using (var server = start(["serve", "--port", port, "--redis", "0", "--http", "on", "--data", Data]))
         {
             await WriteAndReadAsync(server);
             Assert.DoesNotContain("Other accounts", server.Output, StringComparison.Ordinal);

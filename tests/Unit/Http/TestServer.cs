@@ -36,7 +36,7 @@ internal sealed class TestServer : IAsyncDisposable
     {
         var options = new HoldfastOptions
         {
-            Service = { ListenAddress = "127.0.0.1", ListenPort = 0 },
+            Service = { ListenAddress = "127.0.0.1", ListenPort = 0, IsHttpEnabled = true },
             Admin = { ListenPort = 0 },
             Shutdown = { Drain = TimeSpan.Zero },
             CanaryInterval = TimeSpan.Zero, // tests look at what lies in the store

@@ -102,7 +102,7 @@ labels:
 {{- toJson $secrets -}}
 {{- end -}}
 
-{{/* All settings of the pod, as JSON. The probes and Prometheus need the admin port on the address of the pod. */}}
+{{/* All settings of the pod, as JSON. The probes and Prometheus need the admin port on the address of the pod. The Service offers both protocols. */}}
 {{- define "holdfast.settings" -}}
 {{- $settings := include "holdfast.flatten" .Values.settings | fromJson -}}
 {{- range $path, $_ := include "holdfast.secrets" . | fromJson -}}
@@ -114,7 +114,7 @@ labels:
     {{- $_ = unset $settings $tls -}}
   {{- end -}}
 {{- end -}}
-{{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "::") | toJson -}}
+{{- merge $settings (include "holdfast.fixedSettings" . | fromJson) (dict "admin.listen_address" "::" "http.enabled" "true") | toJson -}}
 {{- end -}}
 
 {{/* The ports for clients by their names, as JSON. A TLS port keeps its name when the plain one closes, so old pods still serve it. */}}

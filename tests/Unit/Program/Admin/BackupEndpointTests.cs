@@ -21,7 +21,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
     {
         HoldfastOptions options = new();
         (options.Service.ListenAddress, options.Service.ListenPort, options.Admin.ListenPort) = ("127.0.0.1", 0, 0);
-        options.Redis.ListenPort = 0;
+        (options.Redis.ListenPort, options.Service.IsHttpEnabled) = (0, true);
         options.Admin.Socket = _folder.Combine("admin.sock");
         _client = AdminClient.Connect(new AdminListener(null, options.Admin.Socket!));
         _client.BaseAddress = new Uri("http://localhost");

@@ -97,7 +97,7 @@ public sealed class RedisSocketTests : IDisposable
         var (port, admin) = (((IPEndPoint)other.LocalEndpoint).Port, _folder.Combine("admin.sock"));
         await using var server = await EmbeddedServer.StartAsync(options =>
         {
-            (options.Service.ServesHttp, options.Service.ListenPort, options.Admin.Socket) = (false, port, admin);
+            (options.Service.IsHttpEnabled, options.Service.ListenPort, options.Admin.Socket) = (false, port, admin);
             (options.Redis.ListenPort, options.Redis.Socket) = (null, SocketPath);
         });
         await using var client = await server.ConnectAsync();
