@@ -44,6 +44,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
 
     private IEnumerable<AdminEndpoint> ListStatusEndpoints()
     {
+        var ofFolder = FolderFindings.Read(front.Engine.Capabilities.DataFolder?.Folder);
         StatusReader reader = new(
             front.Engine,
             instance.Doors.Sessions,
@@ -59,7 +60,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             NamesPreviousKey = front.Options.PreviousListingKeyFile is not null,
             ReadPorts = front.Listeners.ReadUsage,
             FindConfigurationProblems = () =>
-                front.Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options)),
+                front.Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options)).Concat(ofFolder),
         };
         return StatusEndpoints.Create(reader, DescribeInstance, DescribeRequests, front.Depooling, front.Time, front.Logger);
     }
