@@ -148,6 +148,7 @@ internal sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRe
         // A GUI lists keys again and again, and hurts nobody. An application has also written.
         var isBrowsing = command.Command?.Operation == Operation.List && client.WrittenTo is null;
         var (outcome, reply) = Fail(client, failure, isBrowsing);
+        RefusedListings.Note(command, failure);
 
         // A health check sends PING without a password.
         if (outcome == Outcome.NotLoggedIn && command.Command?.Operation is not (null or Operation.None))

@@ -29,8 +29,11 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
     /// <summary>True if applications work despite it, or if a stranger can cause it. It then never changes the state of the status.</summary>
     public bool IsOnlyWarning { get; init; }
 
-    /// <summary>True for a command that the workers of job queues need.</summary>
-    public bool IsOfQueue { get; init; }
+    /// <summary>
+    /// What a single such refusal says about an application that also stores keys, as the predicate of a sentence. Null if only a series
+    /// of refusals counts.
+    /// </summary>
+    public string? Harm { get; init; }
 
     public static Refusal HttpNotEnabled { get; } =
         new(

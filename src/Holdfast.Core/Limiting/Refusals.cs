@@ -25,7 +25,7 @@ internal sealed class Refusals
         _time = time;
         _started = time.GetTimestamp();
         _logger = logger;
-        Queues = new(time);
+        Writers = new(time);
         _counter = meters
             .Create(RequestMetrics.MeterName)
             .CreateCounter<long>(
@@ -39,7 +39,7 @@ internal sealed class Refusals
         }
     }
 
-    public StrandedQueues Queues { get; }
+    public RefusedWriters Writers { get; }
 
     public static string NameOf(RefusalKind kind) =>
         kind switch
@@ -57,9 +57,9 @@ internal sealed class Refusals
     public void Report(Refusal refusal, string client, bool isLoggedIn = false)
     {
         Count(refusal.Kind, 1);
-        if (refusal.IsOfQueue && isLoggedIn)
+        if (refusal.Harm is not null && isLoggedIn)
         {
-            Queues.NoteRefused(client, refusal);
+            Writers.NoteRefused(client, refusal);
         }
 
         bool isDue;

@@ -114,7 +114,7 @@ internal sealed class Client(
     {
         if (_storedAs != Address)
         {
-            sessions.Refusals.Queues.NoteStored(_storedAs = Address);
+            sessions.Refusals.Writers.NoteStored(_storedAs = Address);
         }
     }
 

@@ -37,11 +37,11 @@ internal static class ClientFindings
             });
     }
 
-    /// <param name="queues">As <see cref="StrandedQueues.Read"/>.</param>
-    public static IEnumerable<Finding> OfQueues(IEnumerable<(string Address, Refusal Refusal)> queues) =>
-        from queue in queues.Take(MaxRefusals)
-        let problem = $"seems to run a job queue here, whose jobs are stored and never run: {queue.Refusal.Cause}. {queue.Refusal.Remedy}"
-        select new Finding(Impact.ClientsFail, $"The application at {queue.Address} {problem}")
+    /// <param name="writers">As <see cref="RefusedWriters.Read"/>.</param>
+    public static IEnumerable<Finding> OfWriters(IEnumerable<(string Address, Refusal Refusal)> writers) =>
+        from writer in writers.Take(MaxRefusals)
+        let problem = $"{writer.Refusal.Harm}: {writer.Refusal.Cause}. {writer.Refusal.Remedy}"
+        select new Finding(Impact.ClientsFail, $"The application at {writer.Address} {problem}")
         {
             PublicText = $"An application {problem}",
         };

@@ -51,7 +51,7 @@ internal sealed class ClientHealth(
     public IEnumerable<Finding> FindRefused() =>
         ClientFindings
             .Of(findLockout(), service.Refusals.ReadRecurring())
-            .Concat(ClientFindings.OfQueues(service.Refusals.Queues.Read()))
+            .Concat(ClientFindings.OfWriters(service.Refusals.Writers.Read()))
             .Concat(ClientFindings.OfLockedOut(watch.Applications.ListLockedOut()))
             .Concat(ClientFindings.OfReusedIds(service.Tombstones.Reuse.ReadShare(service.Store.NowMs)));
 }

@@ -63,11 +63,30 @@ public sealed class WrongClientTests
         Assert.Contains("never run: Holdfast does not support BRPOPLPUSH", status);
     }
 
+    [Theory]
+    [InlineData(true, "SCAN 0 MATCH *mdl_sess_*", "DEGRADED")] // Moodle
+    [InlineData(true, "KEYS sess:*", "DEGRADED")]
+    [InlineData(true, "SCAN 0 MATCH * COUNT 500", "HEALTHY")]
+    [InlineData(false, "SCAN 0 MATCH *mdl_sess_*", "HEALTHY")]
+    public async Task One_refused_search_for_keys_is_degraded_if_its_address_stores_keys(bool stores, string search, string state)
+    {
+        await using var server = await EmbeddedServer.StartAsync(options => options.ListingKeyFile = null);
+        await using var page = await server.ConnectAsync();
+        await using var job = await server.ConnectAsync();
+        await page.TellAsync(stores ? "SET mdl_sess_1 in" : "GET mdl_sess_1");
+
+        Assert.StartsWith("-ERR", await job.TellAsync(search));
+
+        var status = await server.ReadStatusAsync();
+        Assert.Equal(state, StateOf(status));
+        Assert.Equal(state == "DEGRADED", status.Contains("may still be valid", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_queue_counts_for_a_quarter_of_an_hour_and_only_for_its_own_address()
     {
         FakeTimeProvider time = new();
-        StrandedQueues queues = new(time);
+        RefusedWriters queues = new(time);
         queues.NoteStored("web");
         queues.NoteRefused("shell", Refusal.NotLoggedIn);
         queues.NoteRefused("web", Refusal.NotLoggedIn);

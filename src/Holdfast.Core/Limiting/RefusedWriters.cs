@@ -1,11 +1,12 @@
 namespace Holdfast.Limiting;
 
-/// <summary>Finds the clients that store jobs which no worker can take. Thread-safe.</summary>
+/// <summary>Finds the applications that store keys, and are refused a command without which they fail in silence. Thread-safe.</summary>
 /// <remarks>
-/// Bull adds its jobs with commands that Holdfast has, and waits for them with one that it lacks. Its worker may fail only once, and on
-/// another connection, before or after the first job. So one refusal counts, if the same address has stored something.
+/// Bull adds its jobs with commands that Holdfast has, and waits for them with one that it lacks. Moodle ends all sessions with SCAN, and
+/// takes the refusal for the end of the list. Either may fail only once, and on a connection that has stored nothing. So one refusal
+/// counts, if the same address has stored something.
 /// </remarks>
-internal sealed class StrandedQueues(TimeProvider time)
+internal sealed class RefusedWriters(TimeProvider time)
 {
     private const int MaxAddresses = 1024;
 
