@@ -44,6 +44,8 @@ internal static class ConfigurationRules
             options.Proxy.UsesTls = true;
         }
 
+        options.Proxy.NeedsPassword = ProtectedMode.LendsAccess(options);
+
         // Redis clients have defaults of their own, as on Redis. What the operator has set holds for both doors.
         var redis = options.Redis;
         redis.MaxValueBytes = sources.ContainsKey("limits.max_value_bytes") ? limits.MaxValueBytes : redis.MaxValueBytes;

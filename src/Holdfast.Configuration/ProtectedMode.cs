@@ -14,4 +14,14 @@ internal static class ProtectedMode
             ? "other machines could read and change all sessions: set redis.password_file, access.file or HOLDFAST__REDIS__PASSWORD. "
                 + "If only your own servers can reach the port, you can set redis.protected_mode to false instead"
             : null;
+
+    /// <summary>
+    /// Whether a proxy would give other machines a way in that only the proxy has: its client certificate, or an instance on its loopback.
+    /// </summary>
+    public static bool LendsAccess(HoldfastOptions options) =>
+        Applies(options.Redis)
+        && (
+            options.Proxy is { UsesTls: true, TlsCertificatePath: not null }
+            || options.Proxy.Instances.Any(instance => Hosts.IsLoopback(instance.Host))
+        );
 }

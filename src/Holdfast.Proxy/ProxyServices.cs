@@ -42,7 +42,10 @@ internal sealed class ProxyServices
         Refusals = new(meters, time, logger);
         Writers = new(time);
         Failures = new(time);
-        Pool = new(new InstanceNames(proxy.Instances, network, time, logger), network, Limits, time, logger);
+        Pool = new(new InstanceNames(proxy.Instances, network, time, logger), network, Limits, time, logger)
+        {
+            NeedsPassword = proxy.NeedsPassword,
+        };
         Abandoned = new(Pool, Scripts, time, logger);
         LeftLogouts = new(Refusals, time);
         Trials = new(Scripts, time);

@@ -20,6 +20,9 @@ internal sealed class ProxyOptions
     public string? TlsServerName;
     public int? MetricsPort;
 
+    /// <summary>Not a setting: whether the proxy may use only instances that ask its clients for a password or a token.</summary>
+    public bool NeedsPassword;
+
     /// <summary>Whether this is the configuration of a proxy.</summary>
     public bool IsSet => To.Count > 0;
 

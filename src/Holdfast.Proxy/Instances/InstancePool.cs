@@ -27,6 +27,9 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     /// <summary>Whether a client has no rights before AUTH.</summary>
     public bool NeedsLogin => _needsLogin;
 
+    /// <summary>Whether the proxy refuses each instance that serves it without a login.</summary>
+    public bool NeedsPassword { get; init; }
+
     public long Ejections => Interlocked.Read(ref _ejections);
 
     public InstanceNames Names => names;
@@ -169,7 +172,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         var all = _all;
         var healths = Array.ConvertAll(all, one => one.Health);
         Storage = StorageChoice.Judge(healths, Storage, _now, time.GetUtcNow().ToUnixTimeMilliseconds());
-        LoginChoice.Judge(healths, _now);
+        LoginChoice.Judge(healths, _now, NeedsPassword);
         foreach (var one in all)
         {
             var others = all.Where(other => other != one && other.State == InstanceState.Serving && other.Health.IsWell(_now));

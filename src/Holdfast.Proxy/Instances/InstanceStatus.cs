@@ -58,6 +58,9 @@ internal sealed record InstanceStatus(
                 "the other instances have not seen it in their storage yet. This is normal for a few seconds after its start",
             InstanceState.Refused when health.IsOtherServer =>
                 "it is not the Redis port of Holdfast 0.3.0 or later, and may be a real Redis with other sessions. Remove it from proxy.to",
+            InstanceState.Refused when health.Membership.Login == LoginVerdict.Exposed =>
+                "it asks this proxy for no password, and other machines can reach the proxy. Set redis.password on the instance, and keep "
+                    + "the proxy's certificate out of its access.file. Or set the proxy's redis.listen_address to 127.0.0.1",
             InstanceState.Refused when health.Membership.Verdict is not (Verdict.OtherStorage or Verdict.Copy) =>
                 "it serves clients without a password or token, and another instance does not. "
                     + "Give all instances the same redis.password and access.file. An instance that is down counts until you remove it from proxy.to",

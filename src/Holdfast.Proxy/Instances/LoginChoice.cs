@@ -9,7 +9,8 @@ internal static class LoginChoice
 {
     /// <summary>Call this after <see cref="StorageChoice.Judge"/>.</summary>
     /// <param name="now">The time since the start of the proxy.</param>
-    public static void Judge(IReadOnlyList<InstanceHealth> all, TimeSpan now)
+    /// <param name="needsPassword">True if the proxy may use no instance that serves it without a login.</param>
+    public static void Judge(IReadOnlyList<InstanceHealth> all, TimeSpan now, bool needsPassword)
     {
         var withLogin = all.Where(one =>
                 one is { Report.NeedsLogin: true, Membership.Verdict: not (Verdict.OtherStorage or Verdict.Copy) }
@@ -23,6 +24,7 @@ internal static class LoginChoice
             {
                 { Report: null } => LoginVerdict.Pending,
                 { Report.NeedsLogin: true } => LoginVerdict.NeedsLogin,
+                _ when needsPassword => LoginVerdict.Exposed,
 
                 // The operator is adding a password. The site was open until now, and must not go down meanwhile.
                 { Membership.Login: LoginVerdict.Open } when !canTakeOver => LoginVerdict.Open,

@@ -11,4 +11,7 @@ internal enum LoginVerdict
 
     /// <summary>It needs no login, although another instance does.</summary>
     TooOpen,
+
+    /// <summary>It needs no login from the proxy, and the proxy would pass that right on to other machines.</summary>
+    Exposed,
 }

@@ -27,4 +27,18 @@ public sealed class ProtectedModeTests
     [InlineData("redis: {listen_address: 0.0.0.0, listen_port: 6379, protected_mode: false}", false)]
     public void Only_a_port_beyond_loopback_that_admits_everybody_is_refused(string yaml, bool isRefused) =>
         Assert.Equal(isRefused, Reading.Load($"{{{yaml}}}").ListenerError is not null);
+
+    [Theory]
+    [InlineData("listen_address: 0.0.0.0", "to: [store], tls: {cert: c, key: k}", true)]
+    [InlineData("listen_address: 0.0.0.0", "to: ['127.0.0.1:6380']", true)]
+    [InlineData("listen_address: 0.0.0.0", "to: [store]", false)]
+    [InlineData("socket: /s", "to: [store], tls: {cert: c, key: k}", false)]
+    [InlineData("listen_address: 0.0.0.0, protected_mode: false", "to: [store], tls: {cert: c, key: k}", false)]
+    public void A_proxy_needs_a_password_if_it_reaches_what_its_clients_could_not(string redis, string proxy, bool isNeeded)
+    {
+        var loaded = Reading.Load($"redis: {{listen_port: 6379, {redis}}}\nproxy: {{{proxy}}}");
+
+        Assert.Null(loaded.ListenerError);
+        Assert.Equal(isNeeded, loaded.Options.Proxy.NeedsPassword);
+    }
 }

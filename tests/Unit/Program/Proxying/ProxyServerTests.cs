@@ -229,7 +229,40 @@ public sealed class ProxyServerTests : IDisposable
         Assert.StartsWith("-NOPERM", await client.TellAsync("SET k v"), StringComparison.Ordinal);
     }
 
-    private Task<EmbeddedServer> StartSecureInstanceAsync()
+    [Theory]
+    [InlineData(null, "-LOADING ")]
+    [InlineData("secret", "-NOAUTH ")]
+    public async Task Beyond_loopback_it_lends_its_certificate_to_nobody(string? password, string reply)
+    {
+        await using var instance = await StartSecureInstanceAsync(password);
+        var (certificate, key) = _pki.Client("proxy");
+        var options = Reading.Options(
+            $$"""
+            redis: {listen_address: 192.0.2.1, listen_port: 0, storage_wait: {{(password is null ? "0s" : "3m")}}}
+            admin.listen_port: 0
+            proxy.to: [store.test]
+            proxy.tls: {ca: {{_pki.AuthorityPath}}, cert: {{certificate}}, key: {{key}}, server_name: store.test}
+            """
+        );
+
+        // The configuration has been judged. The test itself stays on loopback.
+        (options.Redis.ListenAddress, options.Proxy.To) = ("127.0.0.1", [instance.Server.RedisAddress!.Authority]);
+        await using ProxyServer proxy = new(options, TimeProvider.System, _log);
+        await proxy.StartAsync(CancellationToken.None);
+        await Eventually.TrueAsync(
+            () => password is not null || _log.Text.Contains("Set redis.password on the instance", StringComparison.Ordinal),
+            "the remedy"
+        );
+        await using var client = await RedisSocket.ConnectAsync(proxy.Addresses[0]);
+
+        Assert.StartsWith(reply, await client.AskAsync("SET", "a", "1"), StringComparison.Ordinal);
+        if (password is not null)
+        {
+            Assert.Equal(["+OK", "+OK"], await client.PipelineAsync($"AUTH {password}", "SET a 1"));
+        }
+    }
+
+    private Task<EmbeddedServer> StartSecureInstanceAsync(string? password = null)
     {
         using var certificate = _pki.Server("store.test");
         using var key = certificate.GetECDsaPrivateKey()!;
@@ -241,6 +274,7 @@ public sealed class ProxyServerTests : IDisposable
         {
             (options.Service.TlsCertificatePath, options.Service.TlsKeyPath) = files;
             options.Service.TlsClientCaPath = _pki.AuthorityPath;
+            options.Redis.Password = password;
         });
     }
 
