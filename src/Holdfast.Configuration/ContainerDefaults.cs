@@ -21,7 +21,13 @@ internal static class ContainerDefaults
         "/bitnami",
     ];
 
-    private static readonly string[] s_redisListener = ["redis.listen_address", "redis.listen_port", "redis.tls_port", "redis.socket"];
+    private static readonly string[] s_redisListener =
+    [
+        "redis.listen_address",
+        "redis.listen_port",
+        "redis.tls_port",
+        "redis.socket",
+    ];
 
     private static readonly SettingSource s_source = SettingSource.Default with { Place = "default of --container" };
 

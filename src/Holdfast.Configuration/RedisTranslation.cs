@@ -121,7 +121,8 @@ internal sealed class RedisTranslation
             {
                 "*" => "0.0.0.0",
                 "::1" when address[0] == '-' => "localhost",
-                var other when other == "::*" || (IPAddress.TryParse(other, out var parsed) && parsed.Equals(IPAddress.IPv6Any)) =>
+                var other
+                    when other == "::*" || (IPAddress.TryParse(other, out var parsed) && parsed.Equals(IPAddress.IPv6Any)) =>
                     hasAllOfIPv4 ? "::" : Hosts.AllOfIPv6,
                 var other => other,
             };

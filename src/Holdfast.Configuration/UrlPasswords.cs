@@ -7,5 +7,6 @@ internal static class UrlPasswords
 {
     public static bool IsInDatabaseUrl(string text) => Destination.HasPassword(text);
 
-    public static bool IsInRedisUrl(string text) => RedisUrl.TryParse(text, out _)?.Password is not null;
+    public static bool IsInRedisUrl(string text) =>
+        text.Contains("://", StringComparison.Ordinal) && RedisUrl.TryParse(text, out _)?.Password is not null;
 }

@@ -72,7 +72,11 @@ internal sealed class RequestChecks(
         // No password is checked here, so that nobody can guess it at this port. A stranger must not change the status.
         if (!isEnabled)
         {
-            refusals.Report(Refusal.HttpNotEnabled, Refusals.NameOf(context.Connection.RemoteIpAddress), isLoggedIn: access is null);
+            refusals.Report(
+                Refusal.HttpNotEnabled,
+                Refusals.NameOf(context.Connection.RemoteIpAddress),
+                isLoggedIn: access is null
+            );
             return ProblemDetails.NotEnabled;
         }
 

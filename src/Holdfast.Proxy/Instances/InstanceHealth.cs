@@ -104,7 +104,11 @@ internal sealed class InstanceHealth
                 : InstanceState.Down;
         }
 
-        if (Membership is { Verdict: Verdict.OtherStorage or Verdict.Copy } or { Login: LoginVerdict.TooOpen or LoginVerdict.Exposed })
+        if (
+            Membership
+            is { Verdict: Verdict.OtherStorage or Verdict.Copy }
+                or { Login: LoginVerdict.TooOpen or LoginVerdict.Exposed }
+        )
         {
             return InstanceState.Refused;
         }

@@ -64,10 +64,9 @@ internal static class UnknownCommands
                 : new(RefusalKind.UnknownCommand, $"Holdfast does not support {name}", advice ?? Elsewhere)
                 {
                     IsOnlyWarning = FamilyOf(name) == Management,
-                    Harm =
-                        FamilyOf(name) is Streams or Blocking
-                            ? "seems to run a job queue here, whose jobs are stored and never run"
-                            : null,
+                    Harm = FamilyOf(name) is Streams or Blocking
+                        ? "seems to run a job queue here, whose jobs are stored and never run"
+                        : null,
                 }
         );
     }

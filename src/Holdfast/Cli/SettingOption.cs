@@ -56,7 +56,14 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
         );
 
     public static SettingOption Http { get; } =
-        new("http.enabled", new("--http") { Description = "With on, HTTP serves sessions beside --redis too. With off, the HTTP port stays closed.", HelpName = "on|off" });
+        new(
+            "http.enabled",
+            new("--http")
+            {
+                Description = "With on, HTTP serves sessions beside --redis too. With off, the HTTP port stays closed.",
+                HelpName = "on|off",
+            }
+        );
 
     public static SettingOption Framework { get; } =
         new(

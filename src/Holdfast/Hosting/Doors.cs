@@ -33,7 +33,16 @@ internal sealed class Doors
     )
     {
         (Sessions, Metrics) = (service, new RequestMetrics(meters));
-        Http = new SessionEndpoint(options.Service, options.ServesHttpSessions, service, service.Time, Metrics, service.Logger, health, access);
+        Http = new SessionEndpoint(
+            options.Service,
+            options.ServesHttpSessions,
+            service,
+            service.Time,
+            Metrics,
+            service.Logger,
+            health,
+            access
+        );
         RedisServer = new(service, clients, health, report, new CommandMetrics(meters)) { Backups = backups };
         Dispatcher commands = new(RedisServer, RedisServer.Metrics, new EquivalentRequests(Metrics), service.Time);
         RedisConnections = new OpenConnections(clients, health, service.Time);

@@ -108,7 +108,9 @@ internal sealed class HoldfastServer : IAsyncDisposable
         _gate.Open(router.HandleAsync, instance.Health);
         _host.NoteServing(_kestrel.EndPoints);
         _logger.Serving(
-            _options.ServesHttpSessions ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}" : RedisAddresses[0].OriginalString,
+            _options.ServesHttpSessions
+                ? $"{Address}{_options.Service.BaseUri.TrimStart('/')}"
+                : RedisAddresses[0].OriginalString,
             string.Join(
                 ' ',
                 new[] { _kestrel.HttpAddress, AdminAddress }.OfType<Uri>().Concat(RedisAddresses).Concat(HttpAddresses.Skip(1))

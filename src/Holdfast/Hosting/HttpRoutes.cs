@@ -60,7 +60,9 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             NamesPreviousKey = front.Options.PreviousListingKeyFile is not null,
             ReadPorts = front.Listeners.ReadUsage,
             FindConfigurationProblems = () =>
-                front.Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options)).Concat(ofFolder),
+                front
+                    .Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options))
+                    .Concat(ofFolder),
         };
         return StatusEndpoints.Create(reader, DescribeInstance, DescribeRequests, front.Depooling, front.Time, front.Logger);
     }

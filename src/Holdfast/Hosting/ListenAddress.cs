@@ -43,8 +43,10 @@ internal static class ListenAddress
         bool Covers(IPAddress wildcard, IPAddress address) =>
             !wildcard.Equals(address)
             && (
-                (wildcard.Equals(IPAddress.IPv6Any) && (address.AddressFamily == AddressFamily.InterNetworkV6 || !IsIPv6Only(hosts)))
-                || (wildcard.Equals(IPAddress.Any) && address.AddressFamily == AddressFamily.InterNetwork)
+                (
+                    wildcard.Equals(IPAddress.IPv6Any)
+                    && (address.AddressFamily == AddressFamily.InterNetworkV6 || !IsIPv6Only(hosts))
+                ) || (wildcard.Equals(IPAddress.Any) && address.AddressFamily == AddressFamily.InterNetwork)
             );
     }
 
@@ -52,7 +54,9 @@ internal static class ListenAddress
     public static IEnumerable<IPEndPoint> ListEndPoints(string hosts, int port) =>
         ResolveAll(hosts)
             .Select(address =>
-                address.Equals(IPAddress.IPv6Any) && IsIPv6Only(hosts) ? new IPv6OnlyEndPoint(port) : new IPEndPoint(address, port)
+                address.Equals(IPAddress.IPv6Any) && IsIPv6Only(hosts)
+                    ? new IPv6OnlyEndPoint(port)
+                    : new IPEndPoint(address, port)
             );
 
     /// <summary>The address for users and clients. They cannot connect to a wildcard address, so loopback replaces it.</summary>

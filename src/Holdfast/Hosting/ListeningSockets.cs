@@ -38,9 +38,7 @@ internal static class ListeningSockets
 
     /// <summary>Returns the socket that systemd holds for an address, or else binds one.</summary>
     public static Socket Bind(EndPoint endpoint) =>
-        InheritedSockets.Find(endpoint)
-        ?? StoredSockets.Current?.Open(endpoint)
-        ?? IPv6OnlyEndPoint.Bind(endpoint);
+        InheritedSockets.Find(endpoint) ?? StoredSockets.Current?.Open(endpoint) ?? IPv6OnlyEndPoint.Bind(endpoint);
 
     /// <param name="isBare">True for the listeners of Redis clients.</param>
     public static BareSockets CreateFactory(IServiceProvider services, Func<EndPoint, bool> isBare)

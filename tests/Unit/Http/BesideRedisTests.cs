@@ -21,9 +21,11 @@ public sealed class BesideRedisTests : IDisposable
         await using var server = HoldfastProcess.StartWithDefaults(_folder.Path, ["serve", "--port", "0", .. options.Split(' ')]);
         var (http, _) = await server.ServingAsync();
 
-        foreach (var (method, target) in ((string, string)[])[("POST", Target), ("GET", Target), ("DELETE", Target), ("GET", "/v1/k")])
+        foreach (
+            var (method, target) in ((string, string)[])[("POST", Target), ("GET", Target), ("DELETE", Target), ("GET", "/v1/k")]
+        )
         {
-            var answer = await RawClient.SendOnceAsync(http, method, target, method == "POST" ? [1] : null);
+            var answer = await SendAsync(http, method, target);
             Assert.Equal(403, answer.Status);
             Assert.Contains("set http.enabled to true", answer.Text, StringComparison.Ordinal);
             Assert.DoesNotContain("hunter2", answer.Text, StringComparison.Ordinal);
@@ -35,7 +37,10 @@ public sealed class BesideRedisTests : IDisposable
             await Eventually.TrueAsync(async () => (await client.GetAsync(new Uri(http, path))).IsSuccessStatusCode, path);
         }
 
-        await Eventually.TrueAsync(() => server.Output.Contains("http.enabled", StringComparison.Ordinal), "the remedy in the log");
+        await Eventually.TrueAsync(
+            () => server.Output.Contains("http.enabled", StringComparison.Ordinal),
+            "the remedy in the log"
+        );
         await Eventually.TrueAsync(() => server.Error.Contains("redis-cli", StringComparison.Ordinal), "examples that work");
     }
 
@@ -47,7 +52,7 @@ public sealed class BesideRedisTests : IDisposable
         await using var server = HoldfastProcess.StartWithDefaults(_folder.Path, $"serve --port 0{options}".Split(' '));
         var (http, _) = await server.ServingAsync();
 
-        Assert.Equal(201, (await RawClient.SendOnceAsync(http, "POST", Target, [1])).Status);
+        Assert.Equal(201, (await SendAsync(http, "POST", Target)).Status);
     }
 
     [Theory]
@@ -66,11 +71,22 @@ public sealed class BesideRedisTests : IDisposable
     [Fact]
     public void The_file_of_the_package_does_not_ask_for_HTTP_and_the_command_line_of_Kask_does()
     {
-        var options = Reading.Options(File.ReadAllText(RepositoryRoot.Combine("ops/holdfast.yaml")) + "redis.socket: /run/r.sock");
+        var options = Reading.Options(
+            File.ReadAllText(RepositoryRoot.Combine("ops/holdfast.yaml")) + "redis.socket: /run/r.sock"
+        );
         Assert.False(options.ServesHttpSessions);
 
         options.Service.ReplacesKask = true;
 
         Assert.True(options.ServesHttpSessions);
+    }
+
+    private static async Task<(int Status, string Text)> SendAsync(Uri server, string method, string target)
+    {
+        using HttpClient client = new();
+        using HttpRequestMessage request = new(new HttpMethod(method), new Uri(server, target));
+        request.Content = method == "POST" ? new StringContent("value") : null;
+        using var response = await client.SendAsync(request);
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 }

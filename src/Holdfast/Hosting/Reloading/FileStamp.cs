@@ -15,9 +15,7 @@ internal readonly record struct FileStamp(string? Hash, DateTime Written, bool E
     {
         try
         {
-            if (
-                new FileInfo(Platform.Current.RealPath(path)) is not { Exists: true, LinkTarget: null, Length: <= MaxBytes } file
-            )
+            if (new FileInfo(Platform.Current.RealPath(path)) is not { Exists: true, LinkTarget: null, Length: <= MaxBytes } file)
             {
                 return default;
             }
