@@ -159,11 +159,12 @@ internal static class CrossSiteGuard
 
     /// <remarks>
     /// A browser sends the headers <c>Sec-Fetch-*</c> only to secure origins, and a page on plain HTTP with a foreign name is none. So
-    /// the language and the user agent count too. Node's <c>fetch</c> also sends a language, but it is the only client that sends
-    /// <c>Sec-Fetch-Mode</c> without <c>Sec-Fetch-Site</c>. A page cannot imitate that, because it may not set these two headers.
+    /// the other habits of browsers count too, and a page would have to hide them all. Node's <c>fetch</c> sends the language <c>*</c>,
+    /// and to some addresses <c>Sec-Fetch-Mode</c>.
     /// </remarks>
     private static bool IsFromBrowser(IHeaderDictionary headers) =>
-        headers.ContainsKey("Sec-Fetch-Site")
-        || ((headers.AcceptLanguage.Count > 0 || headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal))
-            && !headers.ContainsKey("Sec-Fetch-Mode"));
+        headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal)
+        || headers.AcceptLanguage is { Count: > 0 } and not ["*"]
+        || headers.ContainsKey("Sec-Fetch-Site")
+        || headers.ContainsKey("Priority");
 }

@@ -80,10 +80,12 @@ public sealed class CrossSiteGuardTests
         [
             ("example.org", Browser, 403),
             ("example.org", Browser + "Sec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin\r\n", 403),
-            ("example.org", "User-Agent: node\r\nAccept-Language: *\r\n", 403), // a page that imitates Node
+            ("example.org", "User-Agent: node\r\nAccept-Language: *\r\nPriority: u=4\r\n", 403), // a page that imitates Node
+            ("example.org", "User-Agent: Mozilla/5.0\r\nAccept-Language: *\r\n", 403),
             ("example.org", "User-Agent: node\r\nAccept-Language:\r\n", 403),
             ("localhost:8080", Browser, 404),
-            ("sessions.svc", "User-Agent: node\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors\r\n", 404),
+            ("sessions.svc", "User-Agent: node\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors\r\n", 404), // Node 20
+            ("sessions.svc", "User-Agent: node\r\nAccept-Language: *\r\n", 404), // Node 26
             ("sessions.svc", "User-Agent: wikimedia/multi-http-client v1.1\r\nX-Forwarded-Proto: https\r\n", 404),
         ])
         {
