@@ -18,11 +18,14 @@ public sealed class ProblemTests
 
     private const string Errors = "https://www.mediawiki.org/wiki/Kask/errors/";
 
+    private const string NotEnabled = "Sessions are served only to Redis clients. To serve HTTP clients too, set http.enabled to true, or add --http on.";
+
     public static TheoryData<int, string, string, string> Documents => new()
     {
         { 400, "bad_request", "Bad request", "The request was incorrect or malformed" },
         { 401, "not_authorized", "Not authorized", "Unable to authorize request" },
         { 403, "forbidden", "Forbidden", "Web pages may not send requests to this service" },
+        { 403, "forbidden", "Forbidden", NotEnabled },
         { 404, "not_found", "Not found", "The value you requested was not found" },
         { 409, "wrong_kind", "Wrong kind of value", "The key has a hash, set or list, which only Redis clients can read" },
         { 409, "overtaken", "Overtaken by a delete", "The write was held up, and its key was deleted meanwhile: do not repeat it" },
@@ -40,7 +43,7 @@ public sealed class ProblemTests
         var expected =
             $"{{\n  \"type\": \"{Errors}{name}\",\n  \"title\": \"{title}\",\n  \"detail\": \"{detail}\",\n  \"instance\": \"/v1/a\\\"b\"\n}}\n";
 
-        var (response, body) = await WriteAsync(status, name, "GET", "/v1/a\"b"u8.ToArray());
+        var (response, body) = await WriteAsync(status, name, detail, "GET", "/v1/a\"b"u8.ToArray());
 
         Assert.Equal(Encoding.ASCII.GetBytes(expected), body);
         Assert.Equal(status, response.StatusCode);
@@ -55,7 +58,7 @@ public sealed class ProblemTests
     [MemberData(nameof(Documents))]
     public async Task HEAD_has_the_length_of_a_problem_alone(int status, string name, string title, string detail)
     {
-        var (response, body) = await WriteAsync(status, name, "HEAD", "/v1/a"u8.ToArray());
+        var (response, body) = await WriteAsync(status, name, detail, "HEAD", "/v1/a"u8.ToArray());
 
         Assert.Empty(body);
         Assert.Equal(Errors.Length + name.Length + title.Length + detail.Length + "/v1/a".Length + 66, response.ContentLength);
@@ -65,11 +68,13 @@ public sealed class ProblemTests
     public void No_problem_is_left_out() =>
         Assert.Equal(Documents.Select(document => document.Data.Item1), s_all.SelectMany(problems => problems).Select(problem => problem.Status).Order());
 
-    private static async Task<(HttpResponse Response, byte[] Body)> WriteAsync(int status, string name, string method, byte[] instance)
+    private static async Task<(HttpResponse Response, byte[] Body)> WriteAsync(int status, string name, string detail, string method, byte[] instance)
     {
         using var body = new MemoryStream();
         var context = new DefaultHttpContext { Request = { Method = method }, Response = { Body = body } };
-        s_all[status].Single(problem => (problem == ProblemDetails.Overtaken) == (name == "overtaken")).Write(context, instance);
+        s_all[status]
+            .Single(problem => (problem == ProblemDetails.Overtaken) == (name == "overtaken") && (problem == ProblemDetails.NotEnabled) == (detail == NotEnabled))
+            .Write(context, instance);
         await context.Response.BodyWriter.FlushAsync();
         return (context.Response, body.ToArray());
     }
