@@ -88,7 +88,9 @@ public sealed class ForwardedIndexTests : IAsyncLifetime
             (await Moves.CheckAsync(url, ("HOLDFAST__LIMITS__MAX_VALUE_BYTES", "2000"))).Output
         );
 
-        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, url);
+        url = $"redis://mover:@{_redis.Address.Authority}";
+        var password = ("HOLDFAST__MOVE__PASSWORD_FILE", _folder.Write("password", "secret"));
+        await using var holdfast = await Moves.StartEmbeddedAsync(_folder, url, password);
         Assert.Equal(
             7,
             await holdfast.Redis!.AskNumberAsync("HSCAN h 0", "SRANDMEMBER s", "LSET l 0 00000000", "ZRANK z 00000007")

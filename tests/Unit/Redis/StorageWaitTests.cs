@@ -207,11 +207,9 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
-    public async Task The_logouts_of_clients_that_have_closed_go_on_up_to_a_limit()
+    public async Task The_logouts_of_clients_that_have_closed_go_on_without_their_connections()
     {
-        var options = Patient();
-        options.Limits.MaxConnectionsPerClient = 8;
-        await using var server = await TestServer.StartAsync(options);
+        await using var server = await TestServer.StartAsync(Patient());
         await using var first = await ConnectAsync(server);
         await using var second = await ConnectAsync(server);
         await first.AskAsync("MSET", "a", "in", "b", "in");
@@ -223,11 +221,15 @@ public sealed class StorageWaitTests
         first.FinishSending();
         second.FinishSending();
 
-        Task<string>[] replies = [first.ReadReplyAsync(), second.ReadReplyAsync()];
-        await Task.WhenAny(replies);
+        foreach (var client in (RedisSocket[])[first, second])
+        {
+            Assert.Equal(Loading, await client.ReadReplyAsync());
+            Assert.True(await client.IsClosedAsync());
+        }
+
         server.Store.Intercept = null;
-        Assert.Equal([Loading, ":1\r\n"], (await Task.WhenAll(replies)).Order(StringComparer.Ordinal));
-        Assert.Contains("may have been a logout", $"{await server.LogLineAsync("Refused a request")}", StringComparison.Ordinal);
+        await using var later = await ConnectAsync(server);
+        await Eventually.TrueAsync(async () => await later.AskAsync("EXISTS", "a", "b") == ":0\r\n", "both logouts");
     }
 
     [Fact]
