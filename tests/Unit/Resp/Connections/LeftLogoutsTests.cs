@@ -31,8 +31,7 @@ public sealed class LeftLogoutsTests
         await stopping.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
-        void Add(string name, int bytes) =>
-            logouts.Add(bytes, "a client", _ =>
+        void Add(string name, int bytes) => logouts.Add(bytes, "a client", _ =>
             {
                 ran.Enqueue(name);
                 return Task.FromResult(true);
