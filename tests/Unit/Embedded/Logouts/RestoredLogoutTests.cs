@@ -199,10 +199,10 @@ public sealed class RestoredLogoutTests : IDisposable
         });
     }
 
-    private static Task LogInAsync(EmbeddedSessionStore store, params string[] users) =>
+    private static Task<StoreStatus> LogInAsync(EmbeddedSessionStore store, params string[] users) =>
         store.Commit([.. users.Select(user => Put(Key(user), "in", store.NowMs + HourMs))]);
 
-    private static Task LogOutAsync(EmbeddedSessionStore store, params string[] users) =>
+    private static Task<StoreStatus> LogOutAsync(EmbeddedSessionStore store, params string[] users) =>
         store.Commit([.. users.Select(user => new Change(ChangeKind.Delete, Key(user)))]);
 
     private Task BackUpAsync(EmbeddedSessionStore store) =>
