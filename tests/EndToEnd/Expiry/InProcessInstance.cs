@@ -24,6 +24,7 @@ internal sealed class InProcessInstance : IEngine, IAsyncDisposable
                 ListenAddress = "127.0.0.1",
                 ListenPort = 0,
                 BaseUri = "/v1/",
+                IsHttpEnabled = true,
             },
             Admin = { ListenPort = 0 },
             Redis = { ListenPort = 0 },

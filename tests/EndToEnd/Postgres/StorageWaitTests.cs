@@ -10,7 +10,7 @@ public sealed class StorageWaitTests
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
-    public async Task Commands_wait_for_a_restart_but_not_those_of_a_client_that_has_closed()
+    public async Task Commands_wait_for_a_restart_but_of_a_client_that_has_closed_only_the_logout_does()
     {
         await using RealPostgres postgres = await RealPostgres.StartPrimaryAsync();
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
@@ -20,7 +20,9 @@ public sealed class StorageWaitTests
         await using RedisSocket client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await using RedisSocket scripts = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await using RedisSocket gone = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        await using RedisSocket leaving = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await client.AskAsync("SET", "session", "in");
+        await leaving.PipelineAsync("SELECT 1", "SET session in");
         await postgres.StopAsync();
 
         string[][] commands =
@@ -35,7 +37,10 @@ public sealed class StorageWaitTests
         await client.SendAsync(string.Concat(commands.Select(RedisSocket.Encode)));
         Task<string> script = scripts.AskAsync("EVAL", "return redis.call('GET', KEYS[1])", "1", "session");
         await holdfast.UntilWaitingAsync(2);
-        await gone.SendAsync(RedisSocket.Encode("SET", "session", "stale") + RedisSocket.Encode("DEL", "session"));
+        await leaving.SendAsync(RedisSocket.Encode("SET", "session", "stale") + RedisSocket.Encode("DEL", "session"));
+        leaving.FinishSending();
+        Assert.StartsWith("-LOADING ", await leaving.ReadReplyAsync());
+        await gone.SendAsync(RedisSocket.Encode("SET", "session", "stale") + RedisSocket.Encode("SET", "other", "stale"));
         gone.FinishSending();
         Assert.StartsWith("-LOADING ", await gone.ReadReplyAsync());
         await postgres.StartAsync();
@@ -50,6 +55,8 @@ public sealed class StorageWaitTests
         Assert.Equal("$2\r\nin\r\n", await script);
         Assert.StartsWith("-LOADING ", await gone.ReadReplyAsync());
         Assert.Equal("$2\r\nin\r\n", await client.AskAsync("GET", "session"));
+        await client.AskAsync("SELECT", "1");
+        await Eventually.TrueAsync(async () => await client.AskAsync("EXISTS", "session") == ":0\r\n", "the logout");
     }
 
     /// <summary>The primary has committed each count, and cannot say so. Later batches of the same writers queue behind them.</summary>

@@ -8,7 +8,7 @@ using static Holdfast.Sessions.Contract.EntryCalls;
 
 namespace Holdfast.Tests.Redis;
 
-/// <summary>The disk has a later expiry for a renewed key. A copy of the running store's files shows what a crash would leave.</summary>
+/// <summary>The disk has a later expiry for a renewed key. A copy of the running store's synced files shows what a power cut can leave.</summary>
 public sealed class AfterCrashTests : IAsyncLifetime
 {
     private const string Spring = "spring:session:sessions:0b6f3a52-7c1e-4d0a-9f43-5a8e2d6c1b79";
@@ -159,6 +159,7 @@ public sealed class AfterCrashTests : IAsyncLifetime
             Assert.Equal(0, copy.ExitCode);
         }
 
+        File.Delete(Path.Combine(crashed, "RENEWED")); // no write waits for this file
         await using var store = EmbeddedSessionStore.Open(
             new() { Path = crashed, MinFreeBytes = 0 },
             _time,
