@@ -70,7 +70,8 @@ internal sealed class LogoutList(ListFiles files, long mostBytes, TimeProvider t
                 logouts[done++].Write(bytes.AsSpan(index * ListedLogout.Bytes, ListedLogout.Bytes));
             }
 
-            RandomAccess.Write(_file.SafeFileHandle, bytes, _end % ListFiles.RecordsPerFile * ListedLogout.Bytes);
+            _file.Position = _end % ListFiles.RecordsPerFile * ListedLogout.Bytes;
+            _file.Write(bytes);
             Volatile.Write(ref _end, _end + count);
             if (_end % ListFiles.RecordsPerFile == 0)
             {

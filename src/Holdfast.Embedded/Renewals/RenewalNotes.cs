@@ -3,6 +3,7 @@ using Holdfast.Embedded.Files;
 using Holdfast.Sessions;
 using Holdfast.Systems;
 using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Embedded.Renewals;
 
@@ -24,7 +25,7 @@ internal sealed class RenewalNotes(string folder, ILogger logger) : IDisposable
 
     private readonly string _path = Path.Combine(folder, "RENEWED");
     private readonly Stack<int> _freeSlots = [];
-    private volatile FileStream? _file;
+    private volatile SafeFileHandle? _file;
     private int _slots;
     private long _changesUntilMs;
     private long _syncedAtMs;
@@ -70,7 +71,7 @@ internal sealed class RenewalNotes(string folder, ILogger logger) : IDisposable
         Try(() =>
         {
             AtomicFile.Write(_path, bytes);
-            _file = new(_path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            _file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         });
     }
 
@@ -91,7 +92,7 @@ internal sealed class RenewalNotes(string folder, ILogger logger) : IDisposable
     {
         if (_file is { } file && _syncedAtMs <= Volatile.Read(ref _changesUntilMs))
         {
-            Try(() => Platform.Current.SyncFile(file));
+            Try(() => Platform.Current.SyncData(file, _path));
             _syncedAtMs = nowMs;
             WriteSlot(0, new Header(s_boot, nowMs));
         }
@@ -119,7 +120,7 @@ internal sealed class RenewalNotes(string folder, ILogger logger) : IDisposable
         {
             if (_file is { } file)
             {
-                RandomAccess.Write(file.SafeFileHandle, bytes, (long)slot * SlotBytes);
+                RandomAccess.Write(file, bytes, (long)slot * SlotBytes);
             }
         }
         catch (Exception failure) when (IsOfDisk(failure))
