@@ -29,7 +29,7 @@ internal sealed record LoadedConfiguration(
     /// <summary>Those of the warnings that say where clients are served.</summary>
     public IReadOnlyList<string> ListenerWarnings { get; init; } = [];
 
-    /// <summary>Why no server may start. Other commands ignore it, because they may lack the options and variables of the server.</summary>
+    /// <summary>Why no server may start. Other commands ignore this reason, because they may run without the server's options and variables.</summary>
     public string? ListenerError { get; init; }
 
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);

@@ -18,7 +18,7 @@ internal enum ListedKind : byte
     FlushesUndone = 4,
 }
 
-/// <summary>One record of the <see cref="LogoutList"/>. It has only the hash of a key, so it lets nobody log in.</summary>
+/// <summary>One record of the <see cref="LogoutList"/>. A thief cannot log in with a record, which has only the hash of a key.</summary>
 /// <remarks>
 /// Each record has the same size: the three numbers, the kind, the length of the key, the key with padding, and a checksum.
 /// Numbers are little-endian.
