@@ -1,6 +1,6 @@
 namespace Holdfast.Sealing;
 
-/// <summary>SHA-512 and AES-256-GCM. Both implementations give the same bytes. Thread-safe.</summary>
+/// <summary>SHA-2 and AES-256-GCM. Both implementations give the same bytes. Thread-safe.</summary>
 internal abstract class Cipher
 {
     public const int NonceBytes = 12;
@@ -11,6 +11,9 @@ internal abstract class Cipher
 
     /// <param name="digest">Gets 64 bytes.</param>
     public abstract void Hash(ReadOnlySpan<byte> data, Span<byte> digest);
+
+    /// <param name="digest">Gets 32 bytes.</param>
+    public abstract void Hash256(ReadOnlySpan<byte> data, Span<byte> digest);
 
     /// <param name="text">Is encrypted in place.</param>
     /// <param name="header">The tag covers it too.</param>

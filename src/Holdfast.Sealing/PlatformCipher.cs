@@ -7,6 +7,8 @@ internal sealed class PlatformCipher : Cipher
 {
     public override void Hash(ReadOnlySpan<byte> data, Span<byte> digest) => SHA512.HashData(data, digest);
 
+    public override void Hash256(ReadOnlySpan<byte> data, Span<byte> digest) => SHA256.HashData(data, digest);
+
     public override void Encrypt(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,

@@ -27,6 +27,9 @@ internal sealed partial class SodiumCipher : Cipher
     public override void Hash(ReadOnlySpan<byte> data, Span<byte> digest) =>
         _ = crypto_hash_sha512(digest[..64], data, (ulong)data.Length);
 
+    public override void Hash256(ReadOnlySpan<byte> data, Span<byte> digest) =>
+        _ = crypto_hash_sha256(digest[..32], data, (ulong)data.Length);
+
     public override void Encrypt(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> nonce,
@@ -72,6 +75,9 @@ internal sealed partial class SodiumCipher : Cipher
 
     [LibraryImport(Library)]
     private static partial int crypto_aead_aes256gcm_is_available();
+
+    [LibraryImport(Library)]
+    private static partial int crypto_hash_sha256(Span<byte> digest, ReadOnlySpan<byte> data, ulong length);
 
     [LibraryImport(Library)]
     private static partial int crypto_hash_sha512(Span<byte> digest, ReadOnlySpan<byte> data, ulong length);

@@ -96,15 +96,20 @@ internal sealed class FinalTombstoneFilter(KeyListing listing)
         /// <summary>With a million tombstones, one check in 25 reads the database in vain.</summary>
         private const int Bits = 1 << 23;
 
+        /// <summary>So few that they stay in the processor's cache. They answer most checks while there are only thousands of tombstones.</summary>
+        private const int FirstBits = 1 << 16;
+
+        private readonly BitArray _first = new(FirstBits);
         private readonly BitArray _bits = new(Bits);
 
         public long LastEndMs { get; private set; }
 
-        public bool MayHave(int hash) => _bits[hash & (Bits - 1)] && _bits[HashCode.Combine(hash) & (Bits - 1)];
+        public bool MayHave(int hash) =>
+            _first[hash & (FirstBits - 1)] && _bits[hash & (Bits - 1)] && _bits[HashCode.Combine(hash) & (Bits - 1)];
 
         public void Add(int hash, long endsAtMs)
         {
-            _bits[hash & (Bits - 1)] = _bits[HashCode.Combine(hash) & (Bits - 1)] = true;
+            _first[hash & (FirstBits - 1)] = _bits[hash & (Bits - 1)] = _bits[HashCode.Combine(hash) & (Bits - 1)] = true;
             LastEndMs = Math.Max(LastEndMs, endsAtMs);
         }
     }

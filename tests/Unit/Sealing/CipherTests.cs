@@ -27,13 +27,15 @@ public sealed class CipherTests
         foreach (var cipher in new[] { Cipher.Fastest, new PlatformCipher() })
         {
             var (digest, text, tag, opened) = (new byte[64], plain.ToArray(), new byte[16], new byte[length]);
+            var shortDigest = new byte[32];
+            cipher.Hash256(plain, shortDigest);
             cipher.Hash(id, digest);
             cipher.Encrypt(digest.AsSpan(32), nonce, header, text, tag);
 
             Assert.True(cipher.TryDecrypt(digest.AsSpan(32), nonce, header, text, tag, opened));
             Assert.Equal(plain, opened);
             Assert.False(cipher.TryDecrypt(digest.AsSpan(32), nonce, header.AsSpan(1), text, tag, opened));
-            results.Add([.. digest, .. text, .. tag]);
+            results.Add([.. shortDigest, .. digest, .. text, .. tag]);
         }
 
         Assert.Equal(results[0], results[1]);

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Holdfast.Configuration;
 using Holdfast.Frameworks;
 using Holdfast.Peers;
+using Holdfast.Sealing;
 using Holdfast.Sessions;
 using Holdfast.Telemetry;
 
@@ -13,9 +14,6 @@ internal sealed class Tombstones
 {
     /// <summary>Each save needs one, so those of the usual databases are built once.</summary>
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];
-
-    [ThreadStatic]
-    private static IncrementalHash? s_sha256;
 
     private readonly IEntryStore _store;
     private readonly Roster _roster;
@@ -183,13 +181,17 @@ internal sealed class Tombstones
     private static SessionKey BuildKeyOfFlush(int database) =>
         RecordFamilies.Tombstone.KeyOf([0, .. DatabaseCode.Of(database).TrimStart(DatabaseCode.High)]);
 
-    /// <summary>Each save of a session needs one, and a new context for each hash would cost more than the hash.</summary>
+    /// <summary>Each save of a session needs one, so it allocates only its result.</summary>
     private static SessionKey HashedKeyOf(RecordFamily family, in SessionKey key)
     {
+        const int UsualBytes = 128;
+        var purpose = "holdfast-logout\0"u8;
+        var length = purpose.Length + key.Utf8.Length;
+        var text = length <= UsualBytes ? stackalloc byte[UsualBytes] : new byte[length];
+        purpose.CopyTo(text);
+        key.Utf8.Span.CopyTo(text[purpose.Length..]);
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
-        var sha256 = s_sha256 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        sha256.AppendData([.. "holdfast-logout\0"u8, .. key.Utf8.Span]);
-        sha256.GetHashAndReset(digest);
+        Cipher.Fastest.Hash256(text[..length], digest);
         Span<byte> hex = stackalloc byte[2 * SHA256.HashSizeInBytes];
         Convert.TryToHexStringLower(digest, hex, out _);
         return family.KeyOf(hex);
