@@ -118,6 +118,7 @@ internal static class ConfigurationWarnings
         if (engine == StorageEngine.Cassandra)
         {
             unused.Add(("redis.notify_keyspace_events", "Holdfast sends no key events on Cassandra: remove it"));
+            unused.Add(("storage.secret_file", "Holdfast encrypts nothing on Cassandra: remove it"));
         }
 
         if (engine == StorageEngine.Postgres && options.ListingKeyFile is null)

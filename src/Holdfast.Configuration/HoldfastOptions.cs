@@ -41,6 +41,9 @@ internal sealed class HoldfastOptions
     /// <summary>Not a setting: the users of a <c>redis.conf</c>. Null if <c>redis.password</c> says all.</summary>
     public RedisUsers? Users;
 
+    /// <summary>Null if values need only their keys.</summary>
+    public string? SecretFile;
+
     /// <summary>Null to store no keys.</summary>
     public string? ListingKeyFile;
 

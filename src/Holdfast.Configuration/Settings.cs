@@ -74,6 +74,8 @@ internal static class Settings
         Create("storage.engine", OneOf(("embedded", StorageEngine.Embedded), ("postgres", StorageEngine.Postgres),
                 ("cassandra", StorageEngine.Cassandra), ("postgresql", StorageEngine.Postgres)), o => ref o.Storage.Engine,
             "Where sessions are kept. If you do not set it, Holdfast uses PostgreSQL if `postgres.url` is set, Cassandra if there is a section `cassandra`, and otherwise the embedded store."),
+        Create("storage.secret_file", NonEmptyText("a file's path").AsPath(), o => ref o.SecretFile,
+            "A file outside the data, whose [secret encrypts each value that is no session](../operate/security.md#the-secret-of-the-storage). The shipped set-ups create one."),
         Create("storage.embedded.path", Text("a folder's path", text => text.Length > 0).AsPath(),
             o => o.Storage.Embedded.Path, (o, v) => o.Storage.Embedded.Path = v,
             "The folder for the sessions, created when absent. A relative path starts at the working directory."),

@@ -36,6 +36,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     private ListOpening _listOpening = ListOpening.OfNewStore;
     private LogoutList? _logouts;
+    private OwnSecret.Locks _locks = new([], []);
 
     public string Path => path;
 
@@ -77,7 +78,8 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <param name="createsSecret">Whether a new store gets an <see cref="OwnSecret"/>.</param>
     /// <exception cref="StoreOpenException">The folder cannot be used; nothing in it was changed.</exception>
     public static (DataDirectory Folder, RocksDatabase Database) Open(
-        string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false, long bound = StoreBound.None)
+        string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false, long bound = StoreBound.None,
+        OwnSecret.Locks? locks = null)
     {
         string full = System.IO.Path.GetFullPath(path);
         DataDirectory? folder = null;
@@ -86,9 +88,10 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         {
             folder = Lock(full, RefuseForeign, time, logger, bound);
             folder.Clock.History = history;
+            folder._locks = locks ?? folder._locks;
             folder.Restrict();
             database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create(createsSecret);
-            folder.Secret = OwnSecret.Read(full);
+            folder.Secret = OwnSecret.Open(full, folder._locks.All, folder._locks.Best, logger);
             folder.Finish();
             folder.ReadOwnEntries(database);
             folder._logouts = folder._listOpening.Open(folder, time, logger);
@@ -133,6 +136,17 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <summary>True for a folder that does not exist or holds nothing, where a store may be made or restored.</summary>
     public static bool IsAbsentOrEmpty(string path) => !File.Exists(path)
         && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry)));
+
+    /// <inheritdoc cref="EmbeddedSessionStore.ChangePasswords"/>
+    public void ChangePasswords(IReadOnlyList<string> passwords)
+    {
+        OwnSecret.Locks next = _locks with { Passwords = passwords };
+        if (!next.Best.SequenceEqual(_locks.Best))
+        {
+            _ = OwnSecret.Open(Path, _locks.All, next.Best, logger);
+            _locks = next;
+        }
+    }
 
     public string DatabaseOf(int format) => System.IO.Path.Combine(Path, format == 1 ? "db" : DatabaseName);
 
@@ -214,7 +228,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
         AtomicFile.Write(Creating, "a store is being made here\n"u8);
         if (withSecret)
         {
-            OwnSecret.Create(Path);
+            OwnSecret.Create(Path, _locks.Best);
         }
 
         Clock.Trust();

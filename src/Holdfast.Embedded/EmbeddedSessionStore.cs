@@ -51,11 +51,12 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         RecentWrites recent = folder.Journal.Recent;
         DiskPace pace = new(TimeProvider.System); // the disk takes real time, even if a test controls the clock for expiry
         (ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> previous) = OwnSecret.Choose(options, folder.Secret);
+        ValueSecrets secrets = new(options.ValueSecrets);
         IdSeal? ids = secret.IsEmpty ? null : new IdSeal(secret, previous);
-        _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger) { Ids = ids };
+        _reader = new EntryReader(_current, recent, cache, renewals, pace, time, logger) { Ids = ids, Secrets = secrets };
         _snapshots = new SnapshotReader(_reader, recent, cache, renewals, logger);
         ExpiryTally tally = new(time.GetUtcNow().ToUnixTimeMilliseconds());
-        KeyListing listing = new(_current, recent, renewals, ids, tally, time);
+        KeyListing listing = new(_current, recent, renewals, ids, secrets, tally, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         StoreBound bound = new(folder.Path, folder.Bound, TableBytes);
         _space = new DiskSpaceMonitor(options.MinFreeBytes, bound);
@@ -83,7 +84,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             Listing = listing,
             HighDatabases = listing,
             PageOwners = new PageOwners(listing, folder.Clock),
-            KeyNames = new NameRewriter(_current, recent, ids, Enqueue),
+            KeyNames = new NameRewriter(_current, recent, ids, secrets, Enqueue),
             SealedExport = listing,
             ExpiredEntries = _expired,
             FreeSpace = Room,
@@ -92,6 +93,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         {
             LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
             FinalTombstones = new(listing),
+            Secrets = secrets,
         };
         _commitThread = new CommitThread(
             folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
@@ -128,7 +130,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     {
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(
             options.Path, timeProvider, logger, options.History, createsSecret: options.ListsByDefault && options.ListingSecret.IsEmpty,
-            bound: options.MaxBytes > 0 ? options.MaxBytes : StoreBound.None);
+            bound: options.MaxBytes > 0 ? options.MaxBytes : StoreBound.None, new(options.ValueSecrets, options.Passwords));
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);
@@ -246,6 +248,10 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     /// </summary>
     /// <param name="drain">The time until the stop.</param>
     internal void PrepareToStop(TimeSpan drain) => _commitThread.PrepareToStop(drain);
+
+    /// <summary>Lets the next start open the folder's own secret for listing with other passwords.</summary>
+    /// <exception cref="IOException">The secret cannot be read.</exception>
+    internal void ChangePasswords(IReadOnlyList<string> passwords) => _directory.ChangePasswords(passwords);
 
     /// <summary>Finishes the writes that wait, puts the log on disk and closes.</summary>
     public override async ValueTask DisposeAsync()

@@ -54,6 +54,12 @@ public sealed class EmbeddedStoreOptions
     /// <summary>Whether a new store without a <see cref="ListingSecret"/> gets an <see cref="Files.OwnSecret"/>.</summary>
     internal bool ListsByDefault { get; set; }
 
+    /// <summary>The lines of <c>storage.secret_file</c>.</summary>
+    internal IReadOnlyList<string> ValueSecrets { get; set; } = [];
+
+    /// <summary>The passwords of Redis clients. Without <see cref="ValueSecrets"/>, they seal the <see cref="Files.OwnSecret"/>.</summary>
+    internal IReadOnlyList<string> Passwords { get; set; } = [];
+
     /// <summary>The secret that <see cref="ListingSecret"/> replaces; empty for none.</summary>
     internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
 }

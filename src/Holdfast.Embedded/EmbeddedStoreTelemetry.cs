@@ -66,8 +66,8 @@ internal static partial class Log
         "{Path} has format {Format} from now on, which some earlier versions cannot open. To go back, see docs/operate/upgrading.md#go-back")]
     public static partial void JournalAdded(ILogger logger, string path, int format);
 
-    [LoggerMessage(860, LogLevel.Warning, "The store has format {Format} from now on, which version 0.4 cannot open. To go back, see docs/operate/upgrading.md#go-back")]
-    public static partial void FormatExtended(ILogger logger, int format);
+    [LoggerMessage(860, LogLevel.Warning, "The store has format {Format} from now on, which version {Version} cannot open. To go back, see docs/operate/upgrading.md#go-back")]
+    public static partial void FormatExtended(ILogger logger, int format, string version);
 
     [LoggerMessage(231, LogLevel.Information,
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]

@@ -39,6 +39,8 @@ internal sealed class EntryReader(
     /// <summary>Null if no ids are stored.</summary>
     public IdSeal? Ids { get; init; }
 
+    public required ValueSecrets Secrets { get; init; }
+
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken)
@@ -93,7 +95,7 @@ internal sealed class EntryReader(
     /// <summary>Returns null only for a read that would take long, and may not.</summary>
     private EntryResult? Read(RocksDatabase database, SessionKey id, long cacheVersion, bool mayWait)
     {
-        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes], Secrets);
         try
         {
             while (true)
@@ -119,7 +121,9 @@ internal sealed class EntryReader(
                 EntryState state = EntryState.Of(entry, renewals);
                 if (state.Renewal is not null || renewals.Removals == removals)
                 {
-                    return Open(key, id, entry, state, cacheVersion, NowMs);
+                    return Secrets.Lacks(state.Header.SecretMark) && !state.IsLive(NowMs)
+                        ? new EntryResult(StoreStatus.NotFound) { Expired = state.ToExpired() }
+                        : Open(key, id, entry, state, cacheVersion, NowMs);
                 }
             }
         }
@@ -153,9 +157,10 @@ internal sealed class EntryReader(
         return true;
     }
 
-    /// <inheritdoc cref="IdSeal.NoteRead"/>
+    /// <summary>Call this for each live entry that a read finds. Returns true if the entry will get a name or a secret.</summary>
     public bool NoteRead(EntryKey key, SessionKey id, ReadOnlySpan<byte> entry, in EntryState state) =>
-        Ids is not null && Ids.NoteRead(id, key.Stored[^EntrySeal.NameBytes..], entry[state.Header.SealedId]);
+        (Ids is not null && Ids.NoteRead(id, key.Stored[^EntrySeal.NameBytes..], entry[state.Header.SealedId]))
+        | key.NoteRead(id, state.Header, EntrySeal.ValueLength(entry));
 
     /// <summary>Decrypts an entry, and offers it to the cache.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
@@ -174,7 +179,7 @@ internal sealed class EntryReader(
         key.Decrypt(entry, value.AsSpan(0, length));
         EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, nowMs);
 
-        // An unlisted entry stays out of the cache, so that a read from the cache need not look for its name.
+        // Such an entry stays out of the cache, so that a read from the cache need not look for its name or secret.
         if (result.Status == StoreStatus.Ok && !NoteRead(key, id, entry, state) && !isPooled && cache.IsReadAgain(id))
         {
             cache.ShardOf(id).AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, state), cacheVersion);

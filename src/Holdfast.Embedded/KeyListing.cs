@@ -15,6 +15,7 @@ internal sealed class KeyListing(
     RecentWrites recent,
     RenewalTable renewals,
     IdSeal? ids,
+    ValueSecrets secrets,
     ExpiryTally tally,
     TimeProvider time
 ) : IKeyListing, ISealedExport, IHighDatabases
@@ -82,7 +83,7 @@ internal sealed class KeyListing(
 
     private KeyPage List(KeyRange range, long cursor, int count)
     {
-        KeyPageBuilder page = new(ids, count);
+        KeyPageBuilder page = new(ids, secrets, count);
         return page.ToPage(
             Walk(range, cursor, (storedKey, entry, state) =>
                 page.TryAdd(range.PositionOf(storedKey), storedKey, state.EndsAtMs, entry)

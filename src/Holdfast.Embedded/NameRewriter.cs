@@ -12,6 +12,7 @@ internal sealed class NameRewriter(
     CurrentDatabase current,
     RecentWrites recent,
     IdSeal? ids,
+    ValueSecrets secrets,
     Func<WriteRequest, CancellationToken, ValueTask<WriteResult>> commit
 ) : IKeyNames
 {
@@ -20,33 +21,54 @@ internal sealed class NameRewriter(
 
     public NamingRules? Rules => ids?.Rules;
 
-    public async Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
-    {
-        return (await RewriteAsync(keys, AddName, cancellationToken).ConfigureAwait(false)).Result;
+    public ValueSecrets Secrets => secrets;
 
-        EntryRewrite? AddName(RocksDatabase database, SessionKey id)
-        {
-            EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-            using PinnedEntry entry = recent.Get(database, key);
-            return key.WithSealedId(entry.Bytes, ids!) is { } named
-                ? new(key.Stored.ToArray(), entry.Bytes.ToArray(), named)
-                : null;
-        }
-    }
+    public Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
+        SealAgainAsync(keys, (key, entry) => key.WithSealedId(entry, ids!), cancellationToken);
+
+    public Task<WriteResult> AddSecretAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
+        SealAgainAsync(keys, (key, entry) => key.WithSecret(entry, ids), cancellationToken);
+
+    public Task<(WriteResult Result, int Changed)> DeleteAsync(
+        IReadOnlyList<UnlistedEntry> entries,
+        CancellationToken cancellationToken
+    ) => ReplaceAsync(entries, static _ => [], cancellationToken);
 
     public Task<(WriteResult Result, int Changed)> ExpireAsync(
         IReadOnlyList<UnlistedEntry> entries,
         long endsAtMs,
         CancellationToken cancellationToken
+    ) => ReplaceAsync(entries, entry => AddedExpiry.AddTo(entry, endsAtMs), cancellationToken);
+
+    private async Task<WriteResult> SealAgainAsync(
+        IReadOnlyList<SessionKey> keys,
+        Func<EntryKey, ReadOnlySpan<byte>, byte[]?> seal,
+        CancellationToken cancellationToken
     )
     {
-        return RewriteAsync(entries, AddExpiry, cancellationToken);
+        return (await RewriteAsync(keys, Prepare, cancellationToken).ConfigureAwait(false)).Result;
 
-        EntryRewrite? AddExpiry(RocksDatabase database, UnlistedEntry unlisted)
+        EntryRewrite? Prepare(RocksDatabase database, SessionKey id)
+        {
+            EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes], secrets);
+            using PinnedEntry entry = recent.Get(database, key);
+            return seal(key, entry.Bytes) is { } after ? new(key.Stored.ToArray(), entry.Bytes.ToArray(), after) : null;
+        }
+    }
+
+    private Task<(WriteResult Result, int Changed)> ReplaceAsync(
+        IReadOnlyList<UnlistedEntry> entries,
+        Func<ReadOnlySpan<byte>, byte[]> replace,
+        CancellationToken cancellationToken
+    )
+    {
+        return RewriteAsync(entries, Prepare, cancellationToken);
+
+        EntryRewrite? Prepare(RocksDatabase database, UnlistedEntry unlisted)
         {
             using PinnedEntry entry = recent.GetStored(database, unlisted.StoredKey);
             return entry.Bytes.StartsWith(unlisted.Header)
-                ? new(unlisted.StoredKey, entry.Bytes.ToArray(), AddedExpiry.AddTo(entry.Bytes, endsAtMs))
+                ? new(unlisted.StoredKey, entry.Bytes.ToArray(), replace(entry.Bytes))
                 : null;
         }
     }
@@ -88,7 +110,7 @@ internal sealed class NameRewriter(
                 if (prepare(database, items[next]) is { } rewrite)
                 {
                     some.Add(rewrite);
-                    bytes += rewrite.After.Length;
+                    bytes += rewrite.Before.Length;
                 }
             }
 

@@ -119,7 +119,7 @@ internal sealed class SnapshotReader(
         Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
         for (int index = 0; index < keys.Count; index++)
         {
-            EntryKey key = new(keys[index].Utf8.Span, digest);
+            EntryKey key = new(keys[index].Utf8.Span, digest, reader.Secrets);
             using PinnedEntry pinned = snapshot.Get(key);
             if (pinned.Bytes.IsEmpty)
             {

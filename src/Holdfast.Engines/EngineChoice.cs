@@ -16,12 +16,15 @@ internal static class EngineChoice
             StorageEngine.Embedded => new EmbeddedEngine(options.Storage.Embedded, options.ListingKeyFile, time)
             {
                 Schedule = options.Backup,
+                SecretPath = options.SecretFile,
+                ReadPasswords = () => ReadPasswords(options),
                 History = options.History,
                 PreviousListingKeyFile = options.PreviousListingKeyFile,
             },
             StorageEngine.Postgres => new PostgresEngine(options.Storage.Postgres, options.ListingKeyFile, time)
             {
                 ReadPassword = options.ReaderOf("postgres.password"),
+                SecretPath = options.SecretFile,
                 DatabaseCount = options.Redis.DatabaseCount,
                 History = options.History,
                 PreviousListingKeyFile = options.PreviousListingKeyFile,
@@ -35,4 +38,10 @@ internal static class EngineChoice
     /// </summary>
     public static ISchema SchemaFor(HoldfastOptions options, TimeProvider time) =>
         For(options, time).Capabilities.Schema ?? new CassandraSchema(options, options.Cassandra ?? new CassandraOptions(), time);
+
+    /// <summary>A file can have changed since the start.</summary>
+    private static string[] ReadPasswords(HoldfastOptions options) =>
+        options.ReaderOf("redis.password") is { } read ? [.. Access.PasswordFile.LinesOf(read()).Select(line => line.Text)]
+        : options.Redis.Password is { } password ? [password]
+        : [];
 }

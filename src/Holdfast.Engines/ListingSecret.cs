@@ -22,7 +22,7 @@ internal static class ListingSecret
             ? $"The earlier secret for listing, {file}, still lies beside the data. "
                 + $"Delete it when no key needs it, or at once if {Setting} is a copy of it."
             : $"The secret for listing is {file}, so whoever has this folder can read the sessions, as with Redis. "
-                + $"Backups leave it out. To move it, set {Setting} to a new secret elsewhere.";
+                + $"Backups leave it out. To encrypt it, require a password, or set storage.secret_file.";
 
     /// <summary>Writes a new secret as text, so that it survives any store for secrets. It replaces no file.</summary>
     public static void Create(string path)
@@ -32,16 +32,20 @@ internal static class ListingSecret
         Platform.Current.SyncFile(file);
     }
 
-    /// <summary>Returns no bytes without a file.</summary>
+    /// <summary>Whether the file is missing or empty. Sessions need no listing, so a start goes on without it.</summary>
+    /// <remarks>In place of a missing credential, a unit of systemd passes a line end.</remarks>
+    public static bool IsLost(string path) =>
+        !Path.Exists(path)
+        || (File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new(path)) is { Exists: true, Length: 1 };
+
+    /// <summary>Returns no bytes without a file, or if it <see cref="IsLost"/>.</summary>
     /// <param name="dataFolder">The file must lie outside, or a stolen disk or backup would have it too.</param>
     /// <exception cref="IOException">The file cannot be used. The message says why.</exception>
-    public static byte[] Read(string? path, string? dataFolder, string setting = Setting)
-    {
-        if (path is null)
-        {
-            return [];
-        }
+    public static byte[] Read(string? path, string? dataFolder, string setting = Setting) =>
+        path is null || IsLost(path) ? [] : ReadFile(path, dataFolder, setting);
 
+    private static byte[] ReadFile(string path, string? dataFolder, string setting)
+    {
         var bytes = new byte[MostBytes + 1]; // the length of a device is unknown
         int length;
         try
@@ -86,7 +90,7 @@ internal static class ListingSecret
     {
         try
         {
-            Read(configuration.OutOfReach.Contains(setting) ? null : path, dataFolder, setting);
+            _ = path is null || configuration.OutOfReach.Contains(setting) ? [] : ReadFile(path, dataFolder, setting);
             return [];
         }
         catch (IOException unusable)

@@ -110,15 +110,19 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
 
     public Task<bool> IsClosedAsync(int database) => ExistsAsync(_marks.OfDatabase(database));
 
-    private static Change PutOf(SessionKey key, OldEntry entry) =>
-        new(ChangeKind.Put, key, Condition.Absent)
+    /// <summary>The operator can have named further sessions. So other values than lists get their secret only at their next use.</summary>
+    private static Change PutOf(SessionKey key, OldEntry entry)
+    {
+        var value = ValueView.Of(entry.Content!.Kind, entry.Content.Bytes);
+        return new(ChangeKind.Put, key, Condition.Absent)
         {
-            EntryKind = entry.Content!.Kind,
+            EntryKind = entry.Content.Kind,
             Value = new(entry.Content.Bytes),
             EndsAtMs = entry.EndsAtMs,
-            IsSession =
-                SessionRecognizer.Default.Recognize(key, ValueView.Of(entry.Content.Kind, entry.Content.Bytes)) is not null,
+            IsSession = SessionRecognizer.Default.Recognize(key, value) is not null,
+            NeedsSecret = value.IsCounterOrList,
         };
+    }
 
     private async ValueTask SettleAsync(SessionKey key)
     {

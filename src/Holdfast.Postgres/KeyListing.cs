@@ -12,7 +12,7 @@ namespace Holdfast.Postgres;
 /// <summary>Counts, lists and exports by walking the primary key, in which the entries of a database lie together.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="nowMs">The time by which entries end.</param>
-internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Func<long> nowMs)
+internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, ValueSecrets secrets, Func<long> nowMs)
     : IKeyListing,
         ISealedExport,
         IHighDatabases
@@ -77,14 +77,14 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Fu
 
     public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
     {
-        KeyPageBuilder page = new(ids, count);
+        KeyPageBuilder page = new(ids, secrets, count);
         WriteResult result = await QueryAsync(ListSql, database, cursor, count + SpareRows, ReadAsync, cancellationToken)
             .ConfigureAwait(false);
         return page.ToPage(result);
 
         async Task ReadAsync(NpgsqlDataReader rows)
         {
-            page = new(ids, count); // the statement may be repeated
+            page = new(ids, secrets, count); // the statement may be repeated
             bool hasRoom = true;
             while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {

@@ -12,7 +12,7 @@ namespace Holdfast.Postgres;
 
 /// <summary>Changes rows in place. An UPDATE brings back no row, and the version stays, so it needs none of the locks of a commit.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
-internal sealed class NameRewriter(Chores chores, IdSeal? ids, TimeProvider time) : IKeyNames
+internal sealed class NameRewriter(Chores chores, IdSeal? ids, ValueSecrets secrets, TimeProvider time) : IKeyNames
 {
     /// <summary>An update skips locked rows, so that it cannot deadlock with a commit. It is repeated for them.</summary>
     private const int Attempts = 3;
@@ -42,11 +42,41 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, TimeProvider time
         RETURNING 1
         """;
 
+    private const string DeleteSql = """
+        DELETE FROM holdfast_entries WHERE key = ANY (ARRAY(
+          SELECT key FROM unnest($1, $2) AS asked (key, header) JOIN holdfast_entries e USING (key)
+          WHERE e.key = ANY ($1) AND substring(e.entry FOR length(header)) = header
+          FOR UPDATE OF e SKIP LOCKED))
+        RETURNING 1
+        """;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
     public NamingRules? Rules => ids?.Rules;
 
-    public async Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken)
+    public ValueSecrets Secrets => secrets;
+
+    public Task<WriteResult> StoreAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
+        SealAgainAsync(keys, (seal, entry) => seal.WithSealedId(entry, ids!, keepsWriteId: false), cancellationToken);
+
+    public Task<WriteResult> AddSecretAsync(IReadOnlyList<SessionKey> keys, CancellationToken cancellationToken) =>
+        SealAgainAsync(keys, (seal, entry) => seal.WithSecret(entry, ids, keepsWriteId: false), cancellationToken);
+
+    public Task<(WriteResult Result, int Changed)> DeleteAsync(
+        IReadOnlyList<UnlistedEntry> entries,
+        CancellationToken cancellationToken
+    )
+    {
+        byte[][] keys = [.. entries.Select(entry => entry.StoredKey)];
+        byte[][] headers = [.. entries.Select(entry => entry.Header)];
+        return UpdateAsync(() => [Statement(DeleteSql, Value(keys), Value(headers))], keys.Length, cancellationToken);
+    }
+
+    private async Task<WriteResult> SealAgainAsync(
+        IReadOnlyList<SessionKey> keys,
+        Func<EntrySeal, byte[], byte[]?> sealAgain,
+        CancellationToken cancellationToken
+    )
     {
         byte[][] rowKeys = [.. keys.Select(key => RowKeys.Of(Databases.DatabaseOf(key.Utf8.Span), SealedEntry.NameOf(key)))];
         ILookup<string, SessionKey> names = rowKeys
@@ -70,7 +100,10 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, TimeProvider time
 
             // Not on the thread of the socket, which serves sessions too.
             Row[] named = await Task.Run(
-                    () => rows.Select(row => AddName(row, names[Convert.ToHexString(row.Key)].First())).OfType<Row>().ToArray(),
+                    () =>
+                        rows.Select(row => SealAgain(row, names[Convert.ToHexString(row.Key)].First(), sealAgain))
+                            .OfType<Row>()
+                            .ToArray(),
                     cancellationToken
                 )
                 .ConfigureAwait(false);
@@ -111,12 +144,10 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, TimeProvider time
             ),
         ];
 
-    private Row? AddName(Row row, SessionKey key)
+    private Row? SealAgain(Row row, SessionKey key, Func<EntrySeal, byte[], byte[]?> sealAgain)
     {
-        EntrySeal seal = EntrySeal.Of(key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes]);
-        return
-            EntryHeader.TryRead(row.Entry, out EntryHeader header)
-            && seal.WithSealedId(row.Entry, ids!, keepsWriteId: false) is { } named
+        EntrySeal seal = EntrySeal.Of(key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes], secrets);
+        return EntryHeader.TryRead(row.Entry, out EntryHeader header) && sealAgain(seal, row.Entry) is { } named
             ? row with
             {
                 OldHeader = row.Entry[..header.Bytes],

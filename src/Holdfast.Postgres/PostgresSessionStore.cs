@@ -27,6 +27,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private readonly TimeProvider _time;
     private readonly TimeProvider? _expiryClock;
     private readonly IdSeal? _ids;
+    private readonly ValueSecrets _secrets;
     private readonly List<PrimaryLink> _links;
     private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
@@ -60,6 +61,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     {
         (_options, _time, _expiryClock) = (options, time, expiryClock);
         _ids = options.ListingSecret.IsEmpty ? null : new IdSeal(options.ListingSecret, options.PreviousListingSecret);
+        _secrets = new(options.ValueSecrets);
         Destination destination = Destination.Parse(options.Url ?? "");
         Server[] servers =
         [
@@ -86,7 +88,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
         _standbys = new StandbyCounter(new PrimaryLink(Hosts, metrics, time), Hosts, options.Timeout, time);
         _opening = new Opening(Hosts, _chores, options.Timeout, time, logger) { HasHighDatabases = options.HasHighDatabases };
-        KeyListing listing = new(_opening, _chores, _ids, () => NowMs);
+        KeyListing listing = new(_opening, _chores, _ids, _secrets, () => NowMs);
         RemovalClock removals = new(() => NowMs, expiryClock ?? time);
         Vacuum = new VacuumWatch(_chores, expiryClock ?? time, logger);
         Sweeper = new Sweeper(Hosts, _chores, Vacuum, metrics, removals, options.History, time, logger);
@@ -96,7 +98,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             Listing = listing,
             HighDatabases = listing,
             PageOwners = new PageOwners(listing),
-            KeyNames = new NameRewriter(_chores, _ids, time),
+            KeyNames = new NameRewriter(_chores, _ids, _secrets, time),
             SealedExport = listing,
             SealedImport = this,
             Replicas = _standbys,
@@ -187,7 +189,11 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
 
     /// <inheritdoc/>
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
-        SendAsync(new Read([key], static (_, _) => true, WaitingFor(_options.Timeout), _ids), SingleEntry, cancellationToken);
+        SendAsync(
+            new Read([key], static (_, _) => true, WaitingFor(_options.Timeout), _ids, _secrets),
+            SingleEntry,
+            cancellationToken
+        );
 
     /// <remarks>While writes fail, only a read can show that a command has nothing to write.</remarks>
     Entry? IEntryStore.Recall(SessionKey key) =>
@@ -201,7 +207,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         CancellationToken cancellationToken
     ) =>
         SendAsync(
-            new Read(keys, wantsValue, WaitingFor(_options.Timeout, keys.Count), _ids),
+            new Read(keys, wantsValue, WaitingFor(_options.Timeout, keys.Count), _ids, _secrets),
             static read => read,
             cancellationToken
         );
@@ -213,7 +219,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         long nowMs = NowMs;
         for (int index = 0; index < rows.Length; index++)
         {
-            rows[index] = RowChange.Of(changes.Span[index], _ids, nowMs);
+            rows[index] = RowChange.Of(changes.Span[index], _ids, nowMs, _secrets);
         }
 
         return CommitAsync(rows, callerWaits: changes.Span is [{ CallerWaits: true }, ..], cancellationToken);
@@ -232,6 +238,13 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             return new(WriteResult.Unavailable("a sealed entry is damaged, or has the format of a later version"));
         }
 
+        if (entries.Any(entry => EntryHeader.TryRead(entry.Bytes, out EntryHeader header) && _secrets.Lacks(header.SecretMark)))
+        {
+            return new(
+                WriteResult.Permanent($"the old store has a secret that {ValueSecrets.Setting} lacks here: add it, and restart")
+            );
+        }
+
         if (
             entries.Any(entry =>
                 EntrySeal.CollectionOf(entry.Bytes) is { } id && !changes.Any(change => change.Key == OwnerKey.Of(id))
@@ -247,7 +260,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
 
         RowChange[] rows =
         [
-            .. changes.Select(change => RowChange.Of(change, _ids, NowMs)),
+            .. changes.Select(change => RowChange.Of(change, _ids, NowMs, _secrets)),
             .. entries.Select(entry => RowChange.Of(database, entry)),
         ];
         return CommitAsync(rows, callerWaits: false, cancellationToken);

@@ -30,6 +30,9 @@ public sealed class PostgresStoreOptions
     /// <summary>For so long, an expired entry stays, so that a read can tell that it has expired.</summary>
     internal TimeSpan History { get; set; }
 
+    /// <summary>The lines of <c>storage.secret_file</c>.</summary>
+    internal IReadOnlyList<string> ValueSecrets { get; set; } = [];
+
     /// <summary>The secret that <see cref="ListingSecret"/> replaces; empty for none.</summary>
     internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
 

@@ -7,6 +7,7 @@ namespace Holdfast.Sealing;
 /// <remarks>
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
 /// for the length of the sealed id, and that id. Version 3 has the same, and begins an <see cref="EditedEntry"/>.
+/// Version 4 has the four bytes of a <see cref="SecretMark"/> before the id, and counts them in that length.
 /// Each can have an <see cref="AddedExpiry"/>.
 /// <para>
 /// Numbers are little-endian. The expiry stays readable, because compaction removes expired entries without their ids.
@@ -33,10 +34,15 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
     /// <inheritdoc cref="Slack"/>
     public bool IsSession { get; init; }
 
-    public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0;
+    /// <summary>Names the one of the <see cref="ValueSecrets"/> that the value needs; 0 for none.</summary>
+    public uint SecretMark { get; private init; }
+
+    public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0 || SecretMark != 0;
+
+    private int MarkBytes => SecretMark == 0 ? 0 : sizeof(uint);
 
     /// <summary>The size of this header, with the sealed id.</summary>
-    public int Bytes => NeedsVersion2 ? SealedIdAt + SealedIdBytes : Length;
+    public int Bytes => NeedsVersion2 ? SealedIdAt + MarkBytes + SealedIdBytes : Length;
 
     /// <summary>Where the sealed id lies in the entry.</summary>
     public Range SealedId => (Bytes - SealedIdBytes)..Bytes;
@@ -62,7 +68,7 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
 
         header = new EntryHeader(BinaryPrimitives.ReadInt64LittleEndian(entry[1..]));
         int version = header.ExpiresAtMs == 0 ? entry[0] : entry[0] & ~AddedExpiry.Flag;
-        if (version is not (2 or 3) || entry.Length < SealedIdAt)
+        if (version is not (2 or 3 or 4) || entry.Length < SealedIdAt)
         {
             return version == 1;
         }
@@ -73,6 +79,20 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
             Kind = (EntryKind)entry[Length],
             SealedIdBytes = BinaryPrimitives.ReadUInt16LittleEndian(entry[(Length + 1)..]),
         };
+        if (version == 4)
+        {
+            if (header.SealedIdBytes < sizeof(uint) || entry.Length < header.Bytes)
+            {
+                return false;
+            }
+
+            header = header with
+            {
+                SecretMark = BinaryPrimitives.ReadUInt32LittleEndian(entry[SealedIdAt..]),
+                SealedIdBytes = (ushort)(header.SealedIdBytes - sizeof(uint)),
+            };
+        }
+
         return header.NeedsVersion2 && header.Kind <= EntryKind.PagedSortedSet && entry.Length >= header.Bytes;
     }
 
@@ -91,17 +111,33 @@ internal readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = E
                 IsSession = TtlStamp.ShowsSession(entry.Slice(Bytes, Cipher.NonceBytes)),
             };
 
+    /// <summary>A key of almost 64 KiB leaves no room for the mark, and nobody can guess it.</summary>
+    public EntryHeader WithSecret(uint mark) =>
+        this with
+        {
+            SecretMark = SealedIdBytes <= ushort.MaxValue - sizeof(uint) ? mark : 0,
+        };
+
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
 
     /// <summary>Writes all but the sealed id.</summary>
     public void Write(Span<byte> destination)
     {
-        destination[0] = (byte)(NeedsVersion2 ? 2 : 1);
+        destination[0] = (byte)(
+            SecretMark != 0 ? 4
+            : NeedsVersion2 ? 2
+            : 1
+        );
         BinaryPrimitives.WriteInt64LittleEndian(destination[1..], ExpiresAtMs);
         if (NeedsVersion2)
         {
             destination[Length] = (byte)Kind;
-            BinaryPrimitives.WriteUInt16LittleEndian(destination[(Length + 1)..], SealedIdBytes);
+            BinaryPrimitives.WriteUInt16LittleEndian(destination[(Length + 1)..], (ushort)(MarkBytes + SealedIdBytes));
+        }
+
+        if (SecretMark != 0)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(destination[SealedIdAt..], SecretMark);
         }
     }
 }

@@ -13,7 +13,8 @@ namespace Holdfast.Sealing;
 /// An entry has the header, a nonce, the encrypted value and a tag. The tag authenticates the header, too. The first half of the
 /// hash is the name, and the second is the key for AES-256-GCM. The nonce has 12 bytes, and the tag 16. Each write draws a new
 /// nonce, which ends in a <c>TtlStamp</c>. In the root of a paged collection, the value begins with the collection's id, which is
-/// authenticated but not encrypted.
+/// authenticated but not encrypted. If the header has the mark of a secret, the key is instead the first half of the SHA-512 of
+/// that secret and the second half.
 /// </remarks>
 internal readonly ref struct EntrySeal
 {
@@ -35,14 +36,17 @@ internal readonly ref struct EntrySeal
 
     public ReadOnlySpan<byte> Name => _digest[..NameBytes];
 
+    /// <summary>Needed for an entry whose header has the mark of a secret.</summary>
+    public ValueSecrets? Secrets { private get; init; }
+
     private ReadOnlySpan<byte> Secret => _digest[NameBytes..];
 
     /// <param name="digest">Memory for the hash. It must not change while the seal is in use.</param>
-    public static EntrySeal Of(ReadOnlySpan<byte> id, Span<byte> digest)
+    public static EntrySeal Of(ReadOnlySpan<byte> id, Span<byte> digest, ValueSecrets? secrets = null)
     {
         Cipher.Fastest.Hash(id, digest);
         SealedEntry.ReplaceHash(id, digest[..NameBytes]);
-        return new EntrySeal(digest, id);
+        return new EntrySeal(digest, id) { Secrets = secrets };
     }
 
     /// <summary>The size of an entry with a value of this size.</summary>
@@ -86,7 +90,7 @@ internal readonly ref struct EntrySeal
         EncryptInPlace(header, entry);
     }
 
-    /// <summary>Returns false if a bit of the entry has changed.</summary>
+    /// <summary>Returns false if a bit of the entry has changed, or if its secret is missing.</summary>
     /// <param name="value">Gets the value. Exactly <see cref="ValueLength"/> long.</param>
     public bool TryDecrypt(ReadOnlySpan<byte> entry, Span<byte> value)
     {
@@ -101,33 +105,75 @@ internal readonly ref struct EntrySeal
         int readable = header.Kind.IsPaged() ? Math.Min(EntryKinds.CollectionIdBytes, value.Length) : 0;
         int textAt = nonceAt + NonceBytes + readable;
         entry[(textAt - readable)..textAt].CopyTo(value);
-        return Cipher.Fastest.TryDecrypt(
-            Secret,
-            entry.Slice(nonceAt, NonceBytes),
-            entry[..(readable > 0 ? textAt : nonceAt)],
-            entry[textAt..^TagBytes],
-            entry[^TagBytes..],
-            value[readable..]
-        );
+        ReadOnlySpan<byte> key = KeyFor(header, stackalloc byte[SHA512.HashSizeInBytes]);
+        return !key.IsEmpty
+            && Cipher.Fastest.TryDecrypt(
+                key,
+                entry.Slice(nonceAt, NonceBytes),
+                entry[..(readable > 0 ? textAt : nonceAt)],
+                entry[textAt..^TagBytes],
+                entry[^TagBytes..],
+                value[readable..]
+            );
     }
 
     /// <summary>Returns the same entry with its id sealed as a write would do it now. Null if it has that already, or is damaged.</summary>
     /// <param name="keepsWriteId">True for a store whose versions are write ids. The rest of the nonce is then random, in place of the TTL.</param>
-    public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids, bool keepsWriteId)
+    public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids, bool keepsWriteId) =>
+        ValueLength(entry) >= 0
+        && EntryHeader.TryRead(entry, out EntryHeader old)
+        && !ids.IsUpToDate(_digest, entry[old.SealedId])
+            ? SealAgain(entry, old, ids, old.SecretMark, keepsWriteId)
+            : null;
+
+    /// <summary>Returns the same entry sealed with the present secret. Null if it has a secret already, or is damaged.</summary>
+    /// <inheritdoc cref="WithSealedId" path="/param"/>
+    public byte[]? WithSecret(ReadOnlySpan<byte> entry, IdSeal? ids, bool keepsWriteId) =>
+        ValueLength(entry) >= 0
+        && EntryHeader.TryRead(entry, out EntryHeader old)
+        && old.SecretMark == 0
+        && Secrets?.SealingMark is > 0 and var mark
+            ? SealAgain(entry, old, ids, mark, keepsWriteId)
+            : null;
+
+    /// <summary>Call this for each live entry that a read finds. Returns true if it will get a secret.</summary>
+    public bool NoteRead(in SessionKey key, in EntryHeader header, int valueLength) =>
+        header.SecretMark == 0
+        && valueLength > 0
+        && Secrets is { SealingMark: not 0, NoteUnsealed: { } note }
+        && Databases.DatabaseOf(key.Utf8.Span) is not null
+        && note(key, header.Kind);
+
+    /// <summary>Returns no bytes if the secret of the header is missing.</summary>
+    private ReadOnlySpan<byte> KeyFor(EntryHeader header, Span<byte> digest)
     {
-        int length = ValueLength(entry);
-        if (length < 0 || !EntryHeader.TryRead(entry, out EntryHeader old) || ids.IsUpToDate(_digest, entry[old.SealedId]))
+        if (header.SecretMark == 0)
         {
-            return null;
+            return Secret;
         }
 
+        if (Secrets?.KeyOf(header.SecretMark) is not { } outside)
+        {
+            return [];
+        }
+
+        Span<byte> both = stackalloc byte[ValueSecrets.KeyBytes + NameBytes];
+        outside.CopyTo(both);
+        Secret.CopyTo(both[ValueSecrets.KeyBytes..]);
+        Cipher.Fastest.Hash(both, digest);
+        return digest[..NameBytes];
+    }
+
+    private byte[]? SealAgain(ReadOnlySpan<byte> entry, EntryHeader old, IdSeal? ids, uint mark, bool keepsWriteId)
+    {
+        int length = ValueLength(entry);
         old = old.WithStampOf(entry);
-        EntryHeader header = new(old.ExpiresAtMs, old.Kind, IdSeal.SealedBytes(_id.Length))
+        EntryHeader header = new EntryHeader(old.ExpiresAtMs, old.Kind, ids is null ? (ushort)0 : IdSeal.SealedBytes(_id.Length))
         {
             TtlSeconds = old.TtlSeconds,
             Slack = old.Slack,
             IsSession = old.IsSession,
-        };
+        }.WithSecret(mark);
         byte[] named = new byte[EntryBytes(length, header)];
         Span<byte> text = named.AsSpan(header.Bytes + NonceBytes, length);
         if (!TryDecrypt(entry, text))
@@ -155,7 +201,7 @@ internal readonly ref struct EntrySeal
         bool isPaged = header.Kind.IsPaged();
         int textAt = header.Bytes + NonceBytes + (isPaged ? EntryKinds.CollectionIdBytes : 0);
         Cipher.Fastest.Encrypt(
-            Secret,
+            KeyFor(header, stackalloc byte[SHA512.HashSizeInBytes]),
             entry.Slice(header.Bytes, NonceBytes),
             entry[..(isPaged ? textAt : header.Bytes)],
             entry[textAt..^TagBytes],

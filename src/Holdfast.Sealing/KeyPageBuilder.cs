@@ -6,12 +6,13 @@ namespace Holdfast.Sealing;
 /// <summary>Collects one page of a list from live entries, in the order of their positions.</summary>
 /// <param name="ids">Null if no ids are stored.</param>
 /// <param name="count">About how many entries to look at.</param>
-internal sealed class KeyPageBuilder(IdSeal? ids, int count)
+internal sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int count)
 {
     private readonly List<(SessionKey Key, EntryKind Kind)> _keys = [];
     private readonly List<ulong> _hashes = [];
     private List<SessionKey>? _ofPrevious;
     private List<UnlistedEntry>? _withoutTtl;
+    private List<(uint, UnlistedEntry)>? _locked;
     private bool _hasSession;
     private int _unlisted;
     private long _last;
@@ -35,6 +36,11 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
         // The random nonce of an old entry can look like a stamp. Such an entry is still here only if it never expires.
         _hasSession |=
             isRead && header.WithStampOf(entry) is { IsSession: true } stamp && (endsAtMs != 0 || stamp.TtlSeconds == 0);
+        if (isRead && secrets.Lacks(header.SecretMark))
+        {
+            (_locked ??= []).Add((header.SecretMark, new(storedKey.ToArray(), entry[..header.Bytes].ToArray())));
+        }
+
         if (
             isRead
             && ids is not null
@@ -65,6 +71,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, int count)
         {
             OfPreviousSecret = _ofPrevious,
             UnlistedWithoutTtl = _withoutTtl,
+            Locked = _locked,
             Hashes = _hashes,
             HasSession = _hasSession,
         };

@@ -47,6 +47,9 @@ public readonly record struct Entry(EntryKind Kind, SessionValue Value, long End
     /// <summary>True if the store has reason to fear that a failover would lose this state. It then cannot stand in for a write.</summary>
     internal bool MayBeLost { get; init; }
 
+    /// <summary>True if PostgreSQL has sealed it with one of the <see cref="ValueSecrets"/>. A renewal keeps that.</summary>
+    internal bool HasSecret { get; init; }
+
     /// <summary>The entry as a <see cref="Snapshot"/> has it. Disposes of a value that is not wanted.</summary>
     internal Entry KeepValueIf(WantsValue wantsValue, int index)
     {

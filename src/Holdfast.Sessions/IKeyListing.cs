@@ -57,6 +57,9 @@ public readonly record struct KeyPage(
     /// <summary>Whether one of the entries was written with <see cref="Change.IsSession"/>.</summary>
     internal bool HasSession { get; init; }
 
+    /// <summary>The entries whose secret this instance lacks, each with the mark of that secret; null for none.</summary>
+    internal IReadOnlyList<(uint Mark, UnlistedEntry Entry)>? Locked { get; init; }
+
     /// <summary>The keys that only the previous secret lists; null for none.</summary>
     internal IReadOnlyList<SessionKey>? OfPreviousSecret { get; init; }
 }

@@ -59,7 +59,10 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
             Outcome.OutOfSpace => new("the storage has no room for more values", outcome),
             Outcome.Unavailable when isPermanent => new("storage unavailable for this command, see the log of Holdfast", outcome),
             Outcome.Unavailable => new("storage unavailable, try again", outcome),
-            Outcome.Damaged => new("a stored entry is damaged or from a later version, see the log of Holdfast", outcome),
+            Outcome.Damaged => new(
+                "a stored entry is damaged or from a later version, or needs a missing secret, see the log of Holdfast",
+                outcome
+            ),
             _ => new("internal error, see the log of Holdfast", Outcome.Fault),
         };
 }

@@ -40,6 +40,13 @@ internal sealed record InstanceRow(
     /// <remarks>Null up to version 0.5. When such a peer writes the list, each row loses this field until its next renewal.</remarks>
     public IReadOnlyList<string>? Formats { get; init; }
 
+    /// <summary>The marks of the instance's <see cref="Sessions.ValueSecrets"/>.</summary>
+    /// <remarks>They stand among the formats, because version 0.7 keeps that list when it writes the rows of its peers.</remarks>
+    public static IEnumerable<string> FormatsOf(IEnumerable<uint> marks) => marks.Select(mark => $"secret {mark:x8}");
+
+    /// <summary>Whether the instance has the secret with this mark.</summary>
+    public bool Knows(uint mark) => Formats?.Intersect(FormatsOf([mark])).Any() is true;
+
     /// <summary>When the instance last renewed the row, by the store's clock.</summary>
     public long NotedMs { get; init; }
 

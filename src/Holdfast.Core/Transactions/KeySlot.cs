@@ -25,6 +25,9 @@ internal sealed class KeySlot
     /// <summary>Whether <see cref="Session"/> is about the present change.</summary>
     private bool _isRecognized;
 
+    /// <summary>True if the recognizer has seen enough of the key or the value to rule a session out.</summary>
+    private bool _isNoSession;
+
     public KeySlot(SessionKey key) => Reset(key);
 
     public SessionKey Key { get; private set; }
@@ -167,7 +170,7 @@ internal sealed class KeySlot
         (Change, Value, _body, Paged, WrittenBytes) = (ChangeKind.Check, null, default, null, 0);
         (ExpiresAtMs, Terms, Order, DroppedBy) = (0, default, KeyOrder.Untouched, null);
         (DeletedBy, StaysMissing, IsRenamed) = (null, false, false);
-        (IsShared, Session, _isRecognized, FinalLogout) = (false, null, false, null);
+        (IsShared, Session, _isRecognized, _isNoSession, FinalLogout) = (false, null, false, false, null);
     }
 
     public void Pin() => IsPinned = true;
@@ -239,6 +242,7 @@ internal sealed class KeySlot
             var mayBeSession =
                 Change is ChangeKind.Put or ChangeKind.Renew && (Value is StringValue || recognizer.MayBeSession(Key));
             (Session, _isRecognized) = (mayBeSession ? recognizer.Recognize(Key, View) : null, true);
+            _isNoSession = Session is null && !(mayBeSession && Value is IHashValue and not HashValue);
         }
 
         return Session;
@@ -303,6 +307,8 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
+            NeedsSecret =
+                kind == ChangeKind.Put && _isRecognized && _isNoSession && Value is not StringValue { Bytes.IsEmpty: true },
             MayEndLogins = kind == ChangeKind.Put && Session is not null && Order.Has(Intent.Remove),
             LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout
                 ? (ushort)logout.Ttl.TotalSeconds

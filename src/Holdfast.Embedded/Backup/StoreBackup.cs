@@ -144,6 +144,9 @@ public static class StoreBackup
         FormatFile.WithSortedSets =>
             "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, collections of 16 KiB or more, or other newer entries. "
             + "Restore it with 0.4 or later.",
+        FormatFile.WithSecrets =>
+            $"Values that are no sessions need the secret of {Sessions.ValueSecrets.Setting}, which this backup does not contain. Keep a copy of it in another place. "
+            + "Holdfast 0.7 and earlier cannot restore this backup.",
         _ => "Holdfast 0.4 and earlier cannot restore this backup, because it has large collections in chunks, keys in a database above 15, "
             + "or TTLs from 'holdfast sessions expire-unlisted'. See docs/operate/upgrading.md#formats.",
     };

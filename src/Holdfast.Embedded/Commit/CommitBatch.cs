@@ -30,8 +30,6 @@ internal sealed class CommitBatch(
     private readonly List<Renewal> _replaced = [];
     private readonly AbsentFences _absent = new();
 
-    private bool _needsExtendedFormat;
-
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
     private bool _addsExpiry;
 
@@ -40,11 +38,15 @@ internal sealed class CommitBatch(
 
     public required FinalTombstoneFilter FinalTombstones { private get; init; }
 
+    public required ValueSecrets Secrets { private get; init; }
+
     /// <inheritdoc cref="DiskSpaceMonitor.IsAtBound"/>
     public bool IsAtBound { get; set; }
 
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
+
+    public BatchFormat Format { get; } = new(format);
 
     public bool HasFlush => _flushed.Count > 0;
 
@@ -73,21 +75,21 @@ internal sealed class CommitBatch(
         {
             switch (change.Kind)
             {
-                case ChangeKind.Delete or ChangeKind.Flush when IsBeyondFormat(change.Key):
+                case ChangeKind.Delete or ChangeKind.Flush when Format.Excludes(change.Key):
                     break;
                 case ChangeKind.Renew when staysInMemory:
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
                 case ChangeKind.Put when change.Leeway == Leeway.InAllWrites:
-                    PutWithSlack(change, change.EntryKind, change.Value, version: null, change.IsValueImmutable, nowMs);
+                    PutWithSlack(change, change.EntryKind, change.Value, earlier: null, change.IsValueImmutable, nowMs);
                     break;
                 case ChangeKind.Put:
                     LastTombstoneEndMs = Math.Max(LastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
                     FinalTombstones.Add(change, nowMs);
-                    PutAndCache(change.Key, change.EntryKind, change.Value, change.EndsAtMs, change.TtlSecondsAt(nowMs), change.Slack, change.IsSession, change.IsValueImmutable);
+                    PutAndCache(change.Key, HeaderOf(change, change.EntryKind, change.EndsAtMs, change.NeedsSecret, nowMs), change.Value, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
-                    PutWithSlack(change, earlier.Kind, value!.Value, earlier.Version, isImmutable: !isWritten, nowMs);
+                    PutWithSlack(change, earlier.Kind, value!.Value, earlier, isImmutable: !isWritten, nowMs);
                     break;
                 case ChangeKind.Delete when !IsNowhere(change):
                     Delete(change.Key);
@@ -108,7 +110,9 @@ internal sealed class CommitBatch(
         {
             if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
-                Put(renewal.Key, found.State.Kind, found.Value!.Value, renewal.EndsAtMs, found.State.Header.TtlSeconds, renewal.Slack, found.State.Header.IsSession);
+                EntryHeader old = found.State.Header;
+                EntryHeader header = EntryHeader.For(renewal.Key, old.Kind, renewal.EndsAtMs, seal).WithSecret(old.SecretMark);
+                Put(renewal.Key, header with { TtlSeconds = old.TtlSeconds, Slack = renewal.Slack, IsSession = old.IsSession }, found.Value!.Value);
             }
         }
         catch (RocksDbException)
@@ -128,32 +132,25 @@ internal sealed class CommitBatch(
             using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
             foreach (EntryRewrite rewrite in EntryRewrite.FindValid(rewrites, Records, recent, database))
             {
+                rewrite.IsApplied = true;
+                if (rewrite.After is [])
+                {
+                    Records.Add(JournalRecord.Create(recent.Active, RecordKind.Delete, rewrite.StoredKey));
+                    continue;
+                }
+
                 Records.Add(JournalRecord.Create(recent.Active, RecordKind.Put, rewrite.StoredKey, rewrite.After.Length));
                 rewrite.After.CopyTo(Records[^1].Payload);
-                rewrite.IsApplied = true;
                 _addsExpiry |= AddedExpiry.IsIn(rewrite.After);
+                Format.Need(FormatFile.NeededBy(KeyRange.Of(rewrite.StoredKey), rewrite.After));
             }
 
-            _needsExtendedFormat |= _addsExpiry;
             return WriteResult.Ok;
         }
         catch (RocksDbException error)
         {
             return error.ToResult();
         }
-    }
-
-    /// <summary>Call this before the journal gets the records, so that an older version refuses the store. True if the format has changed.</summary>
-    /// <exception cref="IOException">The format cannot be written.</exception>
-    public bool ExtendFormatIfNeeded()
-    {
-        if (!_needsExtendedFormat || format.IsExtended)
-        {
-            return false;
-        }
-
-        format.Write(FormatFile.ExtendedWithJournal);
-        return true;
     }
 
     /// <summary>Ends the batch, before any of its requests is answered.</summary>
@@ -182,7 +179,8 @@ internal sealed class CommitBatch(
         _flushed.Clear();
         _frozen.Clear();
         _replaced.Clear();
-        _needsExtendedFormat = _addsExpiry = false;
+        Format.Clear();
+        _addsExpiry = false;
         Bytes = 0;
     }
 
@@ -214,10 +212,11 @@ internal sealed class CommitBatch(
     /// Each change of a collection reads it first. So a collection that is in the cache stays there. A large one and the root of a paged
     /// one always go there, because many sessions share them.
     /// </summary>
-    private EntryState PutAndCache(SessionKey key, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isSession, bool isImmutable)
+    private EntryState PutAndCache(SessionKey key, EntryHeader header, in ReadOnlySequence<byte> value, bool isImmutable)
     {
+        EntryKind kind = header.Kind;
         bool isWanted = kind != EntryKind.Bytes && (kind.IsPaged() || value.Length >= LargeCollectionBytes || _entries.GetValueOrDefault(key).IsCached);
-        EntryState written = Put(key, kind, value, endsAtMs, ttlSeconds, slack, isSession);
+        EntryState written = Put(key, header, value);
         if (isWanted && value.Length < cache.EntryMaxBytes)
         {
             _toCache.Add((key, written.WriteId, isImmutable && WholeArrayOf(value) is { } array ? array : value.ToArray()));
@@ -311,20 +310,23 @@ internal sealed class CommitBatch(
 
     private Known Read(SessionKey id, bool needsValue)
     {
-        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes], Secrets);
         using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
         using PinnedEntry pinned = recent.Get(database, key);
         EntryState state = EntryState.Of(pinned.Bytes, renewals);
         return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
     }
 
-    private EntryState Put(SessionKey id, EntryKind kind, in ReadOnlySequence<byte> value, long endsAtMs, int ttlSeconds, SlackState slack, bool isSession)
+    private EntryHeader HeaderOf(in Change change, EntryKind kind, long endsAtMs, bool needsSecret, long nowMs) =>
+        EntryHeader.For(change.Key, kind, endsAtMs, seal).WithSecret(needsSecret ? Secrets.SealingMark : 0)
+            with { TtlSeconds = change.TtlSecondsAt(nowMs), Slack = change.Slack, IsSession = change.IsSession };
+
+    private EntryState Put(SessionKey id, EntryHeader header, in ReadOnlySequence<byte> value)
     {
-        EntryHeader header = EntryHeader.For(id, kind, endsAtMs, seal) with { TtlSeconds = ttlSeconds, Slack = slack, IsSession = isSession };
-        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
-        _needsExtendedFormat |= KeyRange.Of(key.Stored).IsHigh || kind.IsPaged();
+        EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes], Secrets);
         JournalRecord record = JournalRecord.Create(recent.Active, RecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
         key.Encrypt(header, value, record.Payload, seal);
+        Format.Need(FormatFile.NeededBy(KeyRange.Of(key.Stored), header));
         Records.Add(record);
         EntryState state = new(header, EntrySeal.WriteIdOf(record.Payload));
         Bytes += value.Length;
@@ -333,17 +335,18 @@ internal sealed class CommitBatch(
     }
 
     /// <summary>Stores a later end, and keeps the exact one in memory. A renewal writes its value again, because the entry's tag covers its end.</summary>
-    /// <param name="version">The version that a renewal keeps; null for a new value.</param>
-    private void PutWithSlack(in Change change, EntryKind kind, in ReadOnlySequence<byte> value, long? version, bool isImmutable, long nowMs)
+    /// <param name="earlier">The entry that is renewed, whose version and need of a secret stay; null for a new value.</param>
+    private void PutWithSlack(in Change change, EntryKind kind, in ReadOnlySequence<byte> value, EntryState? earlier, bool isImmutable, long nowMs)
     {
         (SessionKey id, long endsAtMs) = (change.Key, change.EndsAtMs);
         long storedEndMs = endsAtMs > nowMs && change.Leeway != Leeway.None ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
         Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
-        EntryState state = PutAndCache(id, kind, value, storedEndMs, change.TtlSecondsAt(nowMs), slackOnDisk, change.IsSession, isImmutable);
+        bool needsSecret = change.NeedsSecret || earlier is { Header.SecretMark: not 0 };
+        EntryState state = PutAndCache(id, HeaderOf(change, kind, storedEndMs, needsSecret, nowMs) with { Slack = slackOnDisk }, value, isImmutable);
         if (endsAtMs > nowMs)
         {
-            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, version ?? state.WriteId, storedEndMs, endsAtMs)
+            Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier?.Version ?? state.WriteId, storedEndMs, endsAtMs)
                 { Slack = change.Slack, ChangesUntilMs = nowMs + (storedEndMs - endsAtMs) };
             renewal.SetFrozen(true); // readers may see it before the rest of this batch is decided
             _frozen.Add(renewal);
@@ -356,10 +359,6 @@ internal sealed class CommitBatch(
     private bool IsNowhere(in Change delete) =>
         delete.Condition == Condition.Absent && _entries.TryGetValue(delete.Key, out Known found)
         && found.State == EntryState.Absent;
-
-    /// <summary>True for a database that cannot have entries yet. An older version would not understand the record of its delete.</summary>
-    private bool IsBeyondFormat(SessionKey id) =>
-        !format.IsExtended && !_needsExtendedFormat && new KeyRange(Databases.DatabaseOf(id.Utf8.Span)).IsHigh;
 
     private void Delete(SessionKey id)
     {

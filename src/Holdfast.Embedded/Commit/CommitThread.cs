@@ -227,9 +227,9 @@ internal sealed class CommitThread(
         pace.BeginWrite();
         try
         {
-            if (batch.ExtendFormatIfNeeded())
+            if (batch.Format.ExtendIfNeeded() is { } format)
             {
-                Log.FormatExtended(logger, FormatFile.ExtendedWithJournal);
+                Log.FormatExtended(logger, format, format == FormatFile.ExtendedWithJournal ? "0.4" : "0.7");
             }
 
             if (batch.Records.Count > 0)

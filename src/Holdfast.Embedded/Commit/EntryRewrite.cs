@@ -4,6 +4,7 @@ using Holdfast.Embedded.RocksDb;
 namespace Holdfast.Embedded.Commit;
 
 /// <summary>Replaces the bytes of an entry by others with the same value and write id, unless anything has changed the entry.</summary>
+/// <param name="After">Empty to delete an entry that cannot be read, and so is in no cache.</param>
 internal sealed record EntryRewrite(byte[] StoredKey, byte[] Before, byte[] After)
 {
     /// <summary>The commit thread sets it. It counts only if the commit succeeds.</summary>

@@ -22,13 +22,19 @@ internal sealed class FormatFile(string folder)
     /// <summary>The journal takes the place of RocksDB's log. Each start gives a store this format. A backup never has it.</summary>
     public const int WithJournal = 5;
 
-    /// <summary>As <see cref="WithSortedSets"/>, with entries that version 0.4 cannot read. <see cref="NeededBy"/> knows which.</summary>
+    /// <summary>As <see cref="WithSortedSets"/>, with entries that version 0.4 cannot read. <see cref="NeededBy(KeyRange, EntryHeader)"/> knows which.</summary>
     public const int Extended = 6;
 
     /// <summary>The same with the journal. A store gets this format just before its first such entry.</summary>
     public const int ExtendedWithJournal = 7;
 
-    public const int Newest = ExtendedWithJournal;
+    /// <summary>As <see cref="Extended"/>, with values that need a secret. Version 0.7 cannot read those.</summary>
+    public const int WithSecrets = 8;
+
+    /// <inheritdoc cref="ExtendedWithJournal"/>
+    public const int WithSecretsAndJournal = 9;
+
+    public const int Newest = WithSecretsAndJournal;
 
     private const string Prefix = "holdfast embedded store, format ";
 
@@ -43,17 +49,29 @@ internal sealed class FormatFile(string folder)
     public int Journaled => AddJournalTo(Current);
 
     /// <summary>The newest format that the table files of this store can have.</summary>
-    public int OfTables => IsExtended ? Extended : WithSortedSets;
+    public int OfTables =>
+        Current >= WithSecrets ? WithSecrets
+        : IsExtended ? Extended
+        : WithSortedSets;
 
-    public static int AddJournalTo(int format) => format >= Extended ? ExtendedWithJournal : WithJournal;
+    public static int AddJournalTo(int format) =>
+        format >= WithSecrets ? WithSecretsAndJournal
+        : format >= Extended ? ExtendedWithJournal
+        : WithJournal;
 
-    public static bool HasJournal(int format) => format is WithJournal or ExtendedWithJournal;
+    public static bool HasJournal(int format) => format is WithJournal or ExtendedWithJournal or WithSecretsAndJournal;
 
     /// <summary>The oldest format whose table files can hold an entry.</summary>
     public static int NeededBy(KeyRange range, ReadOnlySpan<byte> entry) =>
-        range.IsHigh || AddedExpiry.IsIn(entry) ? Extended : NeededByHeader(range, EntryKey.HeaderOf(entry));
+        Math.Max(AddedExpiry.IsIn(entry) ? Extended : 0, NeededBy(range, EntryKey.HeaderOf(entry)));
 
-    private static int NeededByHeader(KeyRange range, EntryHeader header) =>
+    /// <inheritdoc cref="NeededBy(KeyRange, ReadOnlySpan{byte})"/>
+    public static int NeededBy(KeyRange range, EntryHeader header) =>
+        header.SecretMark != 0 ? WithSecrets
+        : range.IsHigh ? Extended
+        : NeededByKind(range, header);
+
+    private static int NeededByKind(KeyRange range, EntryHeader header) =>
         header.Kind switch
         {
             EntryKind.Bytes when !header.NeedsVersion2 && range.Database is null or 0 => Encrypted,

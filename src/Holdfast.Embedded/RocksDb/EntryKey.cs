@@ -15,18 +15,20 @@ internal readonly ref struct EntryKey
     public const string Damaged = "an entry on disk is damaged";
 
     private readonly EntrySeal _seal;
+    private readonly ValueSecrets? _secrets;
 
     /// <param name="digest">Memory for the hash. It must not change while this key is in use.</param>
-    public EntryKey(ReadOnlySpan<byte> id, Span<byte> digest)
-        : this(id, new KeyRange(Databases.DatabaseOf(id)), digest)
+    /// <param name="secrets">Needed to encrypt or decrypt the value of a client's key.</param>
+    public EntryKey(ReadOnlySpan<byte> id, Span<byte> digest, ValueSecrets? secrets = null)
+        : this(id, new KeyRange(Databases.DatabaseOf(id)), digest, secrets)
     {
     }
 
     /// <summary>The same in another range than the id's own.</summary>
-    public EntryKey(ReadOnlySpan<byte> id, KeyRange range, Span<byte> digest)
+    public EntryKey(ReadOnlySpan<byte> id, KeyRange range, Span<byte> digest, ValueSecrets? secrets = null)
     {
         range.WritePrefix(digest);
-        _seal = EntrySeal.Of(id, digest[range.PrefixBytes..]);
+        _seal = EntrySeal.Of(id, digest[range.PrefixBytes..], _secrets = secrets);
         Stored = digest[..(range.PrefixBytes + EntrySeal.NameBytes)];
     }
 
@@ -58,6 +60,12 @@ internal readonly ref struct EntryKey
     /// <inheritdoc cref="EntrySeal.WithSealedId"/>
     public byte[]? WithSealedId(ReadOnlySpan<byte> entry, IdSeal ids) => _seal.WithSealedId(entry, ids, keepsWriteId: true);
 
+    /// <inheritdoc cref="EntrySeal.WithSecret"/>
+    public byte[]? WithSecret(ReadOnlySpan<byte> entry, IdSeal? ids) => _seal.WithSecret(entry, ids, keepsWriteId: true);
+
+    /// <inheritdoc cref="EntrySeal.NoteRead"/>
+    public bool NoteRead(in SessionKey id, in EntryHeader header, int valueLength) => _seal.NoteRead(id, header, valueLength);
+
     /// <summary>Returns the value of an entry.</summary>
     /// <exception cref="RocksDbException">A bit of the entry has changed.</exception>
     public byte[] Decrypt(ReadOnlySpan<byte> entry)
@@ -73,7 +81,7 @@ internal readonly ref struct EntryKey
     {
         if (!_seal.TryDecrypt(entry, value))
         {
-            throw new RocksDbException(Damaged);
+            throw new RocksDbException(_secrets?.Lacks(HeaderOf(entry).SecretMark) is true ? ValueSecrets.Locked : Damaged);
         }
     }
 }

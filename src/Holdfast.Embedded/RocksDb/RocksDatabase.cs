@@ -300,7 +300,7 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
 internal sealed class RocksDbException(string message) : Exception(message)
 {
     /// <summary>The result of a request that has met this error. Damage does not pass, unlike an error of the disk.</summary>
-    public WriteResult ToResult() => Message == EntryKey.Damaged || Message.StartsWith("Corruption", StringComparison.Ordinal)
+    public WriteResult ToResult() => Message is EntryKey.Damaged or ValueSecrets.Locked || Message.StartsWith("Corruption", StringComparison.Ordinal)
         ? WriteResult.Damaged(SafeMessage)
         : WriteResult.Unavailable(SafeMessage);
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Configuration;
 using Holdfast.Embedded;
 using Holdfast.Embedded.Backup;
+using Holdfast.Embedded.Files;
 using Holdfast.Embedded.Logouts;
 using Holdfast.Engines.Features;
 using Holdfast.Operations;
@@ -26,6 +27,12 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     public BackupOptions Schedule { get; init; } = new();
 
     public string? PreviousListingKeyFile { get; init; }
+
+    /// <summary><c>storage.secret_file</c>.</summary>
+    public string? SecretPath { get; init; }
+
+    /// <summary>Returns the present passwords of Redis clients.</summary>
+    public Func<string[]> ReadPasswords { get; init; } = static () => [];
 
     public string Name => "the embedded store";
 
@@ -61,6 +68,8 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         options.History = History;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, options.Path);
         options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, options.Path);
+        options.ValueSecrets = StorageSecret.Read(SecretPath, options.Path).Lines;
+        options.Passwords = ReadPasswords();
         try
         {
             _store = EmbeddedSessionStore.Open(options, time, loggers.CreateLogger<EmbeddedSessionStore>(), meters);
@@ -81,7 +90,18 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         }
     }
 
-    public ValueTask CloseAsync() => Store.DisposeAsync();
+    public async ValueTask CloseAsync()
+    {
+        await using var store = Store;
+        try
+        {
+            store.ChangePasswords(ReadPasswords());
+        }
+        catch (IOException)
+        {
+            // The next start reports a secret for listing that it cannot open.
+        }
+    }
 
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
@@ -102,7 +122,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             status = status with { Warnings = [.. status.Warnings, new(problem, LosesWrites: false)] };
         }
 
-        if (new DataFolder(options.Path).OwnSecret is { } secret)
+        if (new DataFolder(options.Path).OwnSecret is { } secret && OwnSecret.IsReadable(options.Path))
         {
             var text = ListingSecret.DescribeOwn(secret, isReplaced: listingKeyFile is not null);
             status = status with { Warnings = [.. status.Warnings, new(text, LosesWrites: false)] };
@@ -151,7 +171,12 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             errors.Add($"{configuration.SourceOf("backup.path").Place}: backup.path: {problem}");
         }
 
-        return [.. errors, .. ListingSecret.Check(configuration, options.Path)];
+        return
+        [
+            .. errors,
+            .. ListingSecret.Check(configuration, options.Path),
+            .. StorageSecret.Check(configuration, options.Path),
+        ];
     }
 
     private string? FindScheduleProblem()

@@ -29,6 +29,9 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
 
     public string? PreviousListingKeyFile { get; init; }
 
+    /// <summary><c>storage.secret_file</c>.</summary>
+    public string? SecretPath { get; init; }
+
     public string Name => "PostgreSQL";
 
     public EngineCapabilities Capabilities =>
@@ -64,6 +67,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         options.ReadPassword = ReadPassword;
         options.ListingSecret = ListingSecret.Read(listingKeyFile, dataFolder: null);
         options.PreviousListingSecret = ListingSecret.ReadPrevious(PreviousListingKeyFile, dataFolder: null);
+        options.ValueSecrets = StorageSecret.Read(SecretPath, dataFolder: null).Lines;
         var questions = CreateFailoverQuestions();
         _store = new PostgresSessionStore(options, time, loggers.CreateLogger<PostgresSessionStore>(), meters);
         _failover = questions is null ? null : new(questions, _store.Hosts.Read, FollowStrictMode, time);
@@ -141,6 +145,7 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
         return
         [
             .. ListingSecret.Check(configuration, dataFolder: null),
+            .. StorageSecret.Check(configuration, dataFolder: null),
             .. named
                 .Where(file => !File.Exists(file))
                 .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),

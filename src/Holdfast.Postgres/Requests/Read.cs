@@ -8,22 +8,31 @@ namespace Holdfast.Postgres.Requests;
 internal sealed class Read : Request<Snapshot>
 {
     private static readonly WriteResult s_damaged = WriteResult.Damaged("an entry in PostgreSQL is damaged");
+    private static readonly WriteResult s_locked = WriteResult.Damaged(ValueSecrets.Locked);
 
     private readonly byte[] _digests;
     private readonly IdSeal? _ids;
+    private readonly ValueSecrets? _secrets;
 
-    /// <summary>Copies, because a row can arrive while the caller gives up, and reuses its memory. Empty if no ids are stored.</summary>
+    /// <summary>Copies, because a row can arrive while the caller gives up, and reuses its memory. Empty without any secret.</summary>
     private readonly SessionKey[] _keys;
     private readonly WantsValue _wantsValue;
     private readonly Entry?[] _entries;
     private ExpiredEntry?[]? _expired;
     private int _found;
 
-    public Read(IReadOnlyList<SessionKey> keys, WantsValue wantsValue, Waiting waiting, IdSeal? ids = null)
+    public Read(
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        Waiting waiting,
+        IdSeal? ids = null,
+        ValueSecrets? secrets = null
+    )
         : base(waiting, keys.Count, bytes: (long)keys.Count * Tables.RowKeys.Length)
     {
         (_digests, _wantsValue, _entries) = (new byte[keys.Count * SHA512.HashSizeInBytes], wantsValue, new Entry?[keys.Count]);
-        (_ids, _keys) = (ids, ids is null ? [] : [.. keys.Select(key => new SessionKey(key.Utf8.ToArray()))]);
+        (_ids, _secrets) = (ids, secrets);
+        _keys = ids is null && secrets?.IsEmpty is not false ? [] : [.. keys.Select(key => new SessionKey(key.Utf8.ToArray()))];
         RowKeys = new byte[keys.Count][];
         for (int index = 0; index < keys.Count; index++)
         {
@@ -35,7 +44,7 @@ internal sealed class Read : Request<Snapshot>
         : base(original.Waiting, original.Keys, original.Bytes)
     {
         (_digests, _wantsValue, _entries) = (original._digests, wantsValue, new Entry?[original.Keys]);
-        (_ids, _keys, RowKeys) = (original._ids, original._keys, original.RowKeys);
+        (_ids, _secrets, _keys, RowKeys) = (original._ids, original._secrets, original._keys, original.RowKeys);
     }
 
     public byte[][] RowKeys { get; }
@@ -77,7 +86,11 @@ internal sealed class Read : Request<Snapshot>
         _entries[index] = Open(index, entry, endsAtMs, version, nowMs);
         if (_entries[index] is null)
         {
-            Complete(s_damaged);
+            Complete(
+                EntryHeader.TryRead(entry, out EntryHeader header) && _secrets?.Lacks(header.SecretMark) is true
+                    ? s_locked
+                    : s_damaged
+            );
         }
         else if (++_found == _entries.Length)
         {
@@ -104,12 +117,15 @@ internal sealed class Read : Request<Snapshot>
         }
 
         _ids?.NoteRead(_keys[index], DigestAt(index), entry[header.SealedId]);
+        EntrySeal seal = new(DigestAt(index)) { Secrets = _secrets };
+        _ = _keys.Length > 0 && seal.NoteRead(_keys[index], header, length);
         header = header.WithStampOf(entry);
         Entry found = new(header.Kind, BytesValue.Omitted, endsAtMs, version)
         {
             TtlSeconds = header.TtlSeconds,
             Slack = header.Slack,
             MayBeLost = MayBeLost,
+            HasSecret = header.SecretMark != 0,
         };
         if (!_wantsValue(index, length))
         {
@@ -117,7 +133,7 @@ internal sealed class Read : Request<Snapshot>
         }
 
         byte[] value = GC.AllocateUninitializedArray<byte>(length);
-        return new EntrySeal(DigestAt(index)).TryDecrypt(entry, value)
+        return seal.TryDecrypt(entry, value)
             ? found with
             {
                 Value = new BytesValue(header.Kind, value, endsAtMs, version, nowMs),

@@ -59,7 +59,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         };
 
     /// <param name="ids">Null to store no ids.</param>
-    public static RowChange Of(in Change change, IdSeal? ids, long nowMs)
+    public static RowChange Of(in Change change, IdSeal? ids, long nowMs, ValueSecrets? secrets = null)
     {
         change.CheckInvariants();
         if (change.Kind == ChangeKind.Flush)
@@ -67,13 +67,15 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
             return new RowChange(ChangeKind.Flush, RowKeys.StartOf(Databases.DatabaseOf(change.Key.Utf8.Span)));
         }
 
-        EntrySeal seal = EntrySeal.Of(change.Key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes]);
+        EntrySeal seal = EntrySeal.Of(change.Key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes], secrets);
+        bool needsSecret = change.Kind == ChangeKind.Renew ? change.Basis.HasSecret : change.NeedsSecret;
+        uint mark = needsSecret ? secrets?.SealingMark ?? 0 : 0;
         byte[] entry = [];
         int ttlSeconds = change.TtlSecondsAt(nowMs);
         if (ValueToSeal(change, ttlSeconds) is var (kind, value))
         {
             // The header has no end, because its tag would cover it. A renewal then writes only its column.
-            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids) with
+            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids).WithSecret(mark) with
             {
                 TtlSeconds = ttlSeconds,
                 Slack = change.Slack,
@@ -98,6 +100,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
                 {
                     TtlSeconds = TtlStamp.Round(ttlSeconds),
                     Slack = change.Slack,
+                    HasSecret = needsSecret,
                 }
                 : null,
         };

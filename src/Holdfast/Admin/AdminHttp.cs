@@ -67,6 +67,8 @@ internal static class AdminHttp
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(CoordinatorRequest))]
 [JsonSerializable(typeof(EndAllRequest))]
+[JsonSerializable(typeof(DropLockedRequest))]
+[JsonSerializable(typeof(DropLockedAnswer))]
 [JsonSerializable(typeof(ExpireUnlistedRequest))]
 [JsonSerializable(typeof(ExpireUnlistedAnswer))]
 [JsonSerializable(typeof(HealthModeRequest))]

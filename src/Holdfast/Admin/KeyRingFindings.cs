@@ -50,7 +50,7 @@ internal static class KeyRingFindings
         new(
             Impact.Warning,
             $"ASP.NET Core's key ring {UsualName} in database {database} has unencrypted keys, so a copy of the data can forge logins. "
-                + "Add ProtectKeysWithCertificate, and remove the old keys: see docs/operate/security.md#the-key-ring-of-aspnet-core."
+                + "See docs/operate/security.md#the-key-ring-of-aspnet-core."
         );
 
     private static async Task<bool> HasPlainKeyAsync(SessionService service, SessionKey key)

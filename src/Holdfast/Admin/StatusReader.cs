@@ -33,6 +33,8 @@ internal sealed class StatusReader(
     /// <summary>Whether <c>listing.previous_key_file</c> is set.</summary>
     public required bool NamesPreviousKey { private get; init; }
 
+    public required SecretUpkeep? Secrets { private get; init; }
+
     public required Func<List<Usage>> ReadPorts { private get; init; }
 
     public required Func<IEnumerable<Finding>> FindConfigurationProblems { private get; init; }
@@ -58,7 +60,8 @@ internal sealed class StatusReader(
                 .. clients.FindRefused(),
                 .. PeerFindings.Of(instances),
                 .. FindConfigurationProblems(),
-                .. keyRings,
+                .. SecretFindings.Of(Secrets),
+                .. Secrets is { IsSealing: true } ? [] : keyRings, // to read a ring gives it the secret
             ],
             storage.Summary
         );

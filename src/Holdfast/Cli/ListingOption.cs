@@ -10,7 +10,7 @@ namespace Holdfast.Cli;
 internal static class ListingOption
 {
     /// <summary>In a container, a secret in this folder is created without the option.</summary>
-    private const string ImageFolder = "/secrets";
+    public const string ImageFolder = "/secrets";
 
     public static Option<string?> Option { get; } =
         new("--listing")
@@ -88,8 +88,10 @@ internal static class ListingOption
         options.ListingKeyFile switch
         {
             _ when !options.Redis.HasListener || !CanList(engine) => null,
-            null when engine.Capabilities.DataFolder?.OwnSecret is { } own =>
-                $"on. {ListingSecret.DescribeOwn(own, isReplaced: false)}",
+            null when engine.Capabilities.DataFolder?.OwnSecret is { } own => options.SecretFile is null
+            && options.Redis.Password is null
+                ? $"on. {ListingSecret.DescribeOwn(own, isReplaced: false)}"
+                : "on",
             null when ConfigCommand.IsContainer(parsed) =>
                 $"off: for SCAN and KEYS, set HOLDFAST__LISTING__KEY_FILE={ImageFolder}/listing.key, and mount a volume at {ImageFolder}",
             null when parsed.GetResult(RedisServerOption.Option) is not null =>
@@ -104,7 +106,7 @@ internal static class ListingOption
     private static bool IsInImageFolder(ParseResult parsed, string? path) =>
         ConfigCommand.IsContainer(parsed) && Path.GetDirectoryName(path) == ImageFolder;
 
-    private static bool IsOnVolume(string path) => Environment.GetLogicalDrives().Contains(Path.GetDirectoryName(path));
+    public static bool IsOnVolume(string path) => Environment.GetLogicalDrives().Contains(Path.GetDirectoryName(path));
 
     private static bool CanList(IEngine engine) =>
         engine.Capabilities.Store.WhyUnsupported(Databases.KeyOf(0, default), Need.WholeDatabase) is null;

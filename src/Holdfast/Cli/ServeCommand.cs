@@ -43,6 +43,7 @@ internal static class ServeCommand
             return ExitCode.BadConfiguration;
         }
 
+        options.SecretFile ??= DefaultSecret.Provide(options, ConfigCommand.IsContainer(parsed), messages);
         var engine = EngineChoice.For(options, clock);
         if (ListingOption.LacksSecret(parsed, options, engine))
         {

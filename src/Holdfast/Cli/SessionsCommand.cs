@@ -15,6 +15,7 @@ internal static class SessionsCommand
             Count(terminal),
             WhyCommand.Create(terminal),
             ExpireUnlistedCommand.Create(terminal),
+            DropLockedCommand.Create(terminal),
             EndCommand.Create(terminal),
             EndAll(terminal),
             AcceptRestoreCommand.Create(terminal),

@@ -44,7 +44,12 @@ internal sealed class HttpRoutes(Front front, Instance instance)
 
     private IEnumerable<AdminEndpoint> ListStatusEndpoints()
     {
-        var ofFolder = FolderFindings.Read(front.Engine.Capabilities.DataFolder?.Folder);
+        var folder = front.Engine.Capabilities.DataFolder?.Folder;
+        List<Finding> ofStart =
+        [
+            .. FolderFindings.Read(folder),
+            .. instance.Secrets is null ? [] : SecretFindings.OfFiles(front.Options, folder),
+        ];
         StatusReader reader = new(
             front.Engine,
             instance.Doors.Sessions,
@@ -58,11 +63,12 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         )
         {
             NamesPreviousKey = front.Options.PreviousListingKeyFile is not null,
+            Secrets = instance.Secrets,
             ReadPorts = front.Listeners.ReadUsage,
             FindConfigurationProblems = () =>
                 front
                     .Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options))
-                    .Concat(ofFolder),
+                    .Concat(ofStart),
         };
         return StatusEndpoints.Create(reader, DescribeInstance, DescribeRequests, front.Depooling, front.Time, front.Logger);
     }
@@ -81,6 +87,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             ),
             .. MoveEndpoints.Create(mover),
             AcceptStorageEndpoint.Create(instance.Store),
+            DropLockedEndpoint.Create(sessions, instance.Secrets),
             ExpireUnlistedEndpoint.Create(
                 sessions,
                 () => (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities,

@@ -32,7 +32,15 @@ internal sealed class Instance : IDisposable
 
         // The storage
         var roster = engine.IsShared
-            ? new(OwnRow.Create(options, listeners.EndPointForPeers, listeners.AdminEndPoint, front.Started))
+            ? new(
+                OwnRow.Create(
+                    options,
+                    listeners.EndPointForPeers,
+                    listeners.AdminEndPoint,
+                    front.Started,
+                    store.Capabilities.KeyNames?.Secrets
+                )
+            )
             : Roster.Alone;
         Mover = new(options.Move, Intake.Of(options.Limits, options.Redis, store.WhyUnsupported), store, roster, time, logger);
         ProbeRead? routed = options.Move.From is null ? null : new(Mover.Store, Mover.ProbeKey, time, logger, stopping);
@@ -44,6 +52,7 @@ internal sealed class Instance : IDisposable
 
         Health = new(options.RequireBackend, front.Depooling, probe, logger);
         Names = NameUpkeep.For(store.Capabilities, roster.ReadRows, time, logger);
+        Secrets = SecretUpkeep.For(store, options.Sessions.Recognizer, roster, time);
         _sweeper = PageSweeper.For(store, time, logger);
         _checks = ChecksOf(front, store);
         _canary = options.CanaryInterval > TimeSpan.Zero ? new(_checks) : null;
@@ -81,6 +90,9 @@ internal sealed class Instance : IDisposable
     /// <summary>Null without listing.</summary>
     public NameUpkeep? Names { get; }
 
+    /// <summary>Null for a store that does not encrypt.</summary>
+    public SecretUpkeep? Secrets { get; }
+
     public UserWatch Users { get; }
 
     public SessionCounter Counter { get; }
@@ -112,6 +124,7 @@ internal sealed class Instance : IDisposable
         host.Run(Users.Loops());
         host.Run(Peers?.Loops() ?? []);
         host.Run(Names?.Loops() ?? []);
+        host.Run(Secrets?.Loops() ?? []);
         host.Run(_sweeper?.Loops(host.Meters) ?? []);
         if (_canary is not null)
         {

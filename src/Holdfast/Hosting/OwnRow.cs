@@ -33,7 +33,13 @@ internal static class OwnRow
 
     /// <param name="main">Where the first listener for sessions is bound.</param>
     /// <param name="admin">Where the admin port is bound; null without one.</param>
-    public static InstanceRow Create(HoldfastOptions options, EndPoint main, IPEndPoint? admin, DateTimeOffset started)
+    public static InstanceRow Create(
+        HoldfastOptions options,
+        EndPoint main,
+        IPEndPoint? admin,
+        DateTimeOffset started,
+        ValueSecrets? secrets = null
+    )
     {
         var scheme = options.Service.HasTlsOnListenPort ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
         var ofMain = UrlsOf(scheme, main as IPEndPoint).ToList();
@@ -48,7 +54,7 @@ internal static class OwnRow
             DigestSettings(options)
         )
         {
-            Formats = InstanceRow.OwnFormats,
+            Formats = [.. InstanceRow.OwnFormats, .. InstanceRow.FormatsOf(secrets?.Marks ?? [])],
         };
     }
 

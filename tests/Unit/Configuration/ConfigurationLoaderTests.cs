@@ -74,7 +74,7 @@ public sealed class ConfigurationLoaderTests
         foreach (var setting in Settings.All)
         {
             var problems = Reading.Problems("", (setting.Variable, setting.Description.Contains("one of", StringComparison.Ordinal) ? "?" : "\u0001 ,"), ("HOLDFAST__X", ""));
-            var isFreeText = setting.Description is "a name" or "a folder's path" || setting.Path is "listing.key_file" or "listing.previous_key_file"
+            var isFreeText = setting.Description is "a name" or "a folder's path" || setting.Path is "listing.key_file" or "listing.previous_key_file" or "storage.secret_file"
                 || (setting.Show(new HoldfastOptions()) is null && !setting.Path.EndsWith("_file", StringComparison.Ordinal) && setting.Path is not ("telemetry.otlp_endpoint" or "telemetry.otlp_headers" or "redis.listen_port" or "redis.default_ttl" or "postgres.url"
                     or "sessions.frameworks" or "sessions.key_prefixes" or "sessions.key_databases"
                     or "sessions.final_logout_prefixes" or "backup.at" or "move.from" or "cassandra.atomic_keys" or "readiness.advertise_url" or "proxy.to" or "proxy.tls.server_name"

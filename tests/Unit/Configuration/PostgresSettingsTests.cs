@@ -14,7 +14,7 @@ public sealed class PostgresSettingsTests
 
         Assert.Equal(StorageEngine.Postgres, configuration.Options.Storage.Engine);
         Assert.Empty(configuration.Warnings);
-        Assert.DoesNotContain("secret", string.Concat(configuration.Show()), StringComparison.Ordinal);
+        Assert.DoesNotMatch("secret(?!_file)", string.Concat(configuration.Show()));
     }
 
     [Theory]

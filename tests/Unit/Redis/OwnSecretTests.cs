@@ -56,6 +56,49 @@ public sealed class OwnSecretTests : IDisposable
         Assert.DoesNotContain(files, file => File.ReadAllBytes(file).AsSpan().IndexOf(secret) >= 0);
     }
 
+    [Fact]
+    public async Task With_a_password_a_copy_of_the_folder_lists_no_keys()
+    {
+        await AskAsync(inPlaceOfRedis: true, keyFile: null, "SET", "session", "in");
+
+        var sealing = await AskWithPasswordAsync("first password", "KEYS", "*");
+        var again = await AskWithPasswordAsync("first password", "KEYS", "*");
+        var thief = await AskAsync(inPlaceOfRedis: true, keyFile: null, "KEYS", "*");
+
+        Assert.Equal((OneKey, OneKey, "*0\r\n"), (sealing, again, thief.Reply));
+    }
+
+    [Fact]
+    public async Task A_changed_password_logs_nobody_out_and_the_old_one_brings_the_names_back()
+    {
+        await AskWithPasswordAsync("first password", "MSET", "session", "in", "other", "in");
+
+        Assert.Equal("$2\r\nin\r\n", await AskWithPasswordAsync("second password", "GET", "other"));
+        Assert.DoesNotContain("session", await AskWithPasswordAsync("second password", "KEYS", "*"));
+        Assert.Equal(OneKey, await AskWithPasswordAsync("first password", "KEYS", "sess*"));
+    }
+
+    [Fact]
+    public async Task A_damaged_secret_does_not_stop_the_start()
+    {
+        await AskAsync(inPlaceOfRedis: true, keyFile: null, "SET", "session", "in");
+        await File.WriteAllTextAsync(Secret, "half");
+
+        Assert.Equal("$2\r\nin\r\n", (await AskAsync(inPlaceOfRedis: true, keyFile: null, "GET", "session")).Reply);
+    }
+
+    private async Task<string> AskWithPasswordAsync(string password, params string[] command)
+    {
+        await using var server = await EmbeddedServer.StartAsync(options =>
+        {
+            (options.Storage.Embedded.Path, options.Storage.Embedded.ListsByDefault) = (_folder.Combine("data"), true);
+            (options.Redis.Password, options.ListingKeyFile) = (password, null);
+        });
+        await using var client = await server.ConnectAsync();
+        Assert.Equal("+OK\r\n", await client.AskAsync("AUTH", password));
+        return await client.AskAsync(command);
+    }
+
     private async Task<(string Reply, string Status)> AskAsync(bool inPlaceOfRedis, string? keyFile, params string[] command)
     {
         await using var server = await EmbeddedServer.StartAsync(options =>

@@ -109,9 +109,9 @@ public sealed class OpeningTests : IDisposable
     public async Task A_newer_format_is_refused()
     {
         await Fill(1);
-        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 8\n");
+        File.WriteAllText(Path.Combine(_folder.Data, "FORMAT"), "holdfast embedded store, format 10\n");
 
-        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 8");
+        RefusesAndChangesNothing(Path.Combine(_folder.Data, "FORMAT"), "format 10");
     }
 
     [Theory]

@@ -1,0 +1,51 @@
+using System.Text.Json.Serialization;
+using Holdfast.Http;
+using Holdfast.Naming;
+using Holdfast.Sessions;
+using Holdfast.Transactions;
+
+namespace Holdfast.Admin;
+
+/// <summary>POST /admin/sessions/drop-locked on the Unix socket deletes the values whose secret no instance has.</summary>
+internal static partial class DropLockedEndpoint
+{
+    public const string Path = "/admin/sessions/drop-locked";
+
+    /// <param name="secrets">Null for a store that does not encrypt, and so has no such values.</param>
+    public static AdminEndpoint Create(SessionService service, SecretUpkeep? secrets) =>
+        new("POST", Path, context => HandleAsync(context, service, secrets));
+
+    private static async Task HandleAsync(HttpContext context, SessionService service, SecretUpkeep? secrets)
+    {
+        if (await AdminHttp.ReadAsync(context, AdminJson.Default.DropLockedRequest, """{"preview": true}""") is not { } request)
+        {
+            return;
+        }
+
+        try
+        {
+            var keys = secrets is null ? 0 : await secrets.DropLockedAsync(request.Preview, CancellationToken.None);
+            if (!request.Preview)
+            {
+                service.Keyspace?.Forget();
+                service.Logger.LockedDropped(keys);
+            }
+
+            await AdminHttp.AnswerAsync(context, new DropLockedAnswer(keys), AdminJson.Default.DropLockedAnswer);
+        }
+        catch (StoreFailedException failure)
+        {
+            var text = $"The storage failed ({failure.Message}), so locked keys may be left. Run the command again.";
+            await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed(text));
+        }
+    }
+
+    [LoggerMessage(865, LogLevel.Warning, "An operator deleted {Keys} keys whose secret was lost")]
+    private static partial void LockedDropped(this ILogger logger, long keys);
+}
+
+/// <param name="Preview">True only to count the keys.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record DropLockedRequest(bool Preview);
+
+internal sealed record DropLockedAnswer(long Keys);
