@@ -38,6 +38,7 @@ listen_address: 127.0.0.1
 #  keep: 7
 
 storage:
+  # The embedded store gets its secret from /etc/holdfast/storage.key. Keep a copy of that file, apart from the backups.
   embedded:
     path: /var/lib/holdfast/data
 

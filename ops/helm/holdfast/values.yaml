@@ -29,6 +29,8 @@ settings: {}
 #   access: {file: holdfast/access}
 #   postgres: {password_file: database/password}
 #   tls: {cert: holdfast-tls/tls.crt, key: holdfast-tls/tls.key}
+# Without storage.secret_file, the chart creates the Secret RELEASE-storage, which 'helm uninstall' keeps. Keep a copy of it.
+# A tool that only renders the chart, such as Argo CD, cannot keep such a Secret: there, name one of your own.
 secrets: {}
 
 # true allows SCAN and KEYS, and on PostgreSQL also messages. The chart creates a Secret for it, which 'helm uninstall' keeps.

@@ -10,7 +10,14 @@ internal static class SiteFiles
 
     private const string Receivers = "prometheus/alertmanager.yml";
 
-    private static readonly string[] s_filesOfInstance = ["redis-password", "postgres-password", "move-password", "listing-key"];
+    private static readonly string[] s_filesOfInstance =
+    [
+        "redis-password",
+        "postgres-password",
+        "move-password",
+        "listing-key",
+        "storage-key",
+    ];
 
     /// <summary>Returns whether this was the first run in the folder.</summary>
     /// <param name="frameworks">Those of <c>--framework</c>; null without it.</param>
@@ -97,6 +104,7 @@ internal static class SiteFiles
     {
         string[] generated = ["postgres-password", "listing-key", "superuser-password", "replication-password"];
         var values = generated.ToDictionary(name => name, secrets.PasswordOf);
+        values["storage-key"] = secrets.StorageSecrets();
         values["redis-password"] = secrets.TidyPasswordsOfClients();
         if (secrets.MovePassword is { } movePassword)
         {

@@ -38,6 +38,18 @@ internal sealed class SiteSecrets(SetupFolder folder, bool isNew, DateTimeOffset
             : throw new IOException($"secrets/{name} must have at least 32 letters or digits, and nothing else.");
     }
 
+    /// <summary>The text of <c>storage.secret_file</c>. The folder of version 0.7 lacks it, so any run may create it.</summary>
+    public string StorageSecrets()
+    {
+        const string File = "secrets/storage-key";
+        if (!folder.Has(File))
+        {
+            folder.Write(File, CreatePassword());
+        }
+
+        return $"{folder.Read(File)}\n";
+    }
+
     /// <inheritdoc cref="SiteCertificates.Issue" path="/param"/>
     public string CertificateOf(string name, string host, bool isMember)
     {

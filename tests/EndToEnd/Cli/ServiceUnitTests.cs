@@ -32,7 +32,7 @@ public sealed class ServiceUnitTests : IDisposable
         string[] folders = ["WorkingDirectory", "RuntimeDirectory", "RuntimeDirectoryPreserve", "ConfigurationDirectory"];
 
         Assert.Equal(own, NamesOf(proxy.Except(_unit)));
-        Assert.Equal(folders, NamesOf(_unit.Except(proxy)).Except(own));
+        Assert.Equal([.. folders, "LoadCredential", "SetCredential"], NamesOf(_unit.Except(proxy)).Except(own));
 
         static IEnumerable<string> NamesOf(IEnumerable<string> lines) => lines.Where(line => !line.StartsWith('#')).Select(line => line.Split('=')[0]);
     }

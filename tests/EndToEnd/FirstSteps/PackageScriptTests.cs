@@ -23,10 +23,39 @@ public sealed class PackageScriptTests
         Assert.Equal(hasProxy, printed.Any(line => line.Contains("the proxy keeps running", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task The_package_creates_a_private_secret_once_and_a_purge_keeps_it_with_the_backups()
+    {
+        using TemporaryFolder root = new();
+        var secret = root.Combine("etc/holdfast/storage.key");
+        Directory.CreateDirectory(root.Combine("etc/holdfast"));
+        Directory.CreateDirectory(root.Combine("var/lib/holdfast/backups"));
+
+        await RunInAsync(root, "postinst configure", "true");
+        var first = await File.ReadAllTextAsync(secret);
+        await RunInAsync(root, "postinst configure 0.7.0", "true");
+        await RunInAsync(root, "postrm purge", "true");
+
+        Assert.Matches(@"\A[0-9a-f]{64}\n\z", first);
+        Assert.Equal(first, await File.ReadAllTextAsync(secret));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(secret).UnixFileMode);
+
+        Directory.Delete(root.Combine("var/lib/holdfast/backups"));
+        await RunInAsync(root, "postrm purge", "true");
+        Assert.False(Directory.Exists(root.Combine("etc/holdfast")));
+    }
+
     /// <param name="result">The last command of the stand-in.</param>
     private static async Task<string[]> RunAsync(string call, string result)
     {
         using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Combine("etc/holdfast"));
+        folder.Write("etc/holdfast/storage.key", "exists");
+        return await RunInAsync(folder, call, result);
+    }
+
+    private static async Task<string[]> RunInAsync(TemporaryFolder folder, string call, string result)
+    {
         string[] words = call.Split(' ');
         string script = await File.ReadAllTextAsync(RepositoryRoot.Combine("ops", "debian", words[0]));
         folder.Write(
@@ -38,7 +67,7 @@ public sealed class PackageScriptTests
         var (succeeded, printed) = await ForeignProgram.RunAsync(
             folder.Path,
             "env",
-            [$"PATH={folder.Path}", "/bin/sh", .. words]
+            [$"DPKG_ROOT={folder.Path}", "PATH=/usr/bin:/bin", "/bin/sh", .. words]
         );
 
         Assert.True(succeeded, printed);

@@ -93,11 +93,16 @@ labels:
   | toJson -}}
 {{- end -}}
 
-{{/* The settings that come from Secrets, each with its SECRET/KEY, as JSON. A listing key of the user wins over the chart's. */}}
+{{/* The settings that come from Secrets, each with its SECRET/KEY, as JSON. A secret of the user wins over the chart's. */}}
 {{- define "holdfast.secrets" -}}
 {{- $secrets := include "holdfast.flatten" .Values.secrets | fromJson -}}
 {{- if and .Values.listing (not (hasKey (include "holdfast.flatten" .Values.settings | fromJson) "listing.key_file")) -}}
   {{- $secrets = merge $secrets (dict "listing.key_file" (printf "%s-listing/key" (include "holdfast.name" .))) -}}
+{{- end -}}
+{{- /* A tool that only renders the chart finds no list, and would draw another secret for the storage each time. */ -}}
+{{- $hasOwn := hasKey (include "holdfast.flatten" .Values.settings | fromJson) "storage.secret_file" -}}
+{{- if and (ne .Values.engine "cassandra") (not $hasOwn) (not .Values.isCheck) (lookup "apps/v1" "Deployment" .Release.Namespace "") -}}
+  {{- $secrets = merge $secrets (dict "storage.secret_file" (printf "%s-storage/key" (include "holdfast.name" .))) -}}
 {{- end -}}
 {{- toJson $secrets -}}
 {{- end -}}

@@ -98,6 +98,10 @@ volumes:
         {{- range $name, $source := $files }}
         - secret:
             name: {{ dir $source | quote }}
+            {{- /* Sessions need neither of these secrets, so a pod also starts without them. */}}
+            {{- if has $name (list "storage.secret_file" "listing.key_file") }}
+            optional: true
+            {{- end }}
             items:
               - { key: {{ base $source | quote }}, path: {{ quote $name }} }
         {{- end }}

@@ -1,8 +1,8 @@
 {{- /* Runs 'holdfast config check' with the new image and settings. Helm changes nothing if this fails. */ -}}
 {{- if and (include "holdfast.runningPod" . | fromJson) (ne (toString .Values.configCheck) "false") -}}
 
-{{- /* What this upgrade creates does not exist yet: the Secret for listing, and the ServiceAccount. */ -}}
-{{- $values := omit .Values "listing" "recovery" -}}
+{{- /* What this upgrade creates does not exist yet: the chart's Secrets, and the ServiceAccount. */ -}}
+{{- $values := set (omit .Values "listing" "recovery") "isCheck" true -}}
 {{- $pod := include "holdfast.pod" (dict "Values" $values "Release" .Release "Chart" .Chart) | fromYaml -}}
 {{- if and (.Values.serviceAccount).create (not (lookup "v1" "ServiceAccount" .Release.Namespace ($pod.serviceAccountName | default ""))) -}}
   {{- $pod = omit $pod "serviceAccountName" -}}

@@ -17,6 +17,7 @@ redis.password_file: /run/credentials/holdfast.service/redis-password
 # All clients of a web server have the address of its proxy.
 limits.max_connections_per_client: 16384
 
+storage.secret_file: /run/credentials/holdfast.service/storage-key
 listing.key_file: /run/credentials/holdfast.service/listing-key
 {{if move-password}}move.password_file: /run/credentials/holdfast.service/move-password
 {{if move-ca}}move.tls.ca: /etc/holdfast/move-ca.pem
