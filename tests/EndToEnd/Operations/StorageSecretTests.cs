@@ -175,6 +175,28 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_move_from_another_Holdfast_waits_for_its_secret()
+    {
+        await using var old = await StartAsync(First);
+        await AskAsync(old, Save, $"SADD {Index} {Id}");
+        await UseAsync(isOnPostgres: true);
+        (string, string) from = ("HOLDFAST__MOVE__FROM", old.Redis!.OriginalString);
+        await using (var without = await StartAsync(null, from))
+        {
+            Assert.Contains("admin", await AskAsync(without, $"GET {Session}"));
+            var finish = await without.RunAsync("move", "finish", "--wait", "30s");
+            Assert.NotEqual(0, finish.ExitCode);
+            await UntilStatusAsync(without, "the old store has a secret that storage.secret_file lacks");
+        }
+
+        await using var with = await StartAsync(First, from);
+
+        Assert.Equal(0, (await with.RunAsync("move", "finish", "--wait", "5m")).ExitCode);
+        Assert.Contains(Id, await AskAsync(with, $"SMEMBERS {Index}"));
+    }
+
+    [Fact]
     public async Task A_lost_secret_for_listing_does_not_stop_the_start()
     {
         await using var holdfast = await StartAsync(null, ("HOLDFAST__LISTING__KEY_FILE", _folder.Combine("lost.key")));
