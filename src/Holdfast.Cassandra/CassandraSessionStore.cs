@@ -49,6 +49,7 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
         _statements = new SessionStatements(options);
         AtomicStatements? atomic = options.AtomicKeys is null ? null : new(options, _statements);
         Cluster = connect(cluster with { Keyspace = options.Keyspace, Probe = _statements.Get }, [.. _statements.All, .. atomic?.All ?? []]);
+        EachQuorumReads = new EachQuorumReads(Cluster, time);
         _logger = loggers.CreateLogger("Holdfast.Cassandra");
         if (options.DeadlineAsked is { } asked && asked > cluster.Deadline)
         {
@@ -67,7 +68,7 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
         _kask = new ClusterEntries(this, _statements, _deleteFallback, _watch.LongestTtl, _deadline, time);
         if (atomic is not null)
         {
-            AtomicTable table = new(Cluster, atomic, _deleteFallback, _deadline, time);
+            AtomicTable table = new(Cluster, atomic, EachQuorumReads, _deleteFallback, _deadline, time);
             AtomicEntries entries = new(table, this, time);
             PatternTable patterns = new(Cluster, atomic, options);
             PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, _deadline, time, _logger);
@@ -91,6 +92,8 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
 
     /// <summary>Null if deletes do not fall back.</summary>
     internal DeleteReach? DeleteReach => _deleteFallback?.Reach;
+
+    internal EachQuorumReads EachQuorumReads { get; }
 
     internal IReplicas Replicas => new AcknowledgedReplicas(Cluster, _options);
 
@@ -139,6 +142,9 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
     }
 
     long IWriteTimestamps.NextTimestamp() => Cluster.NextTimestamp();
+
+    /// <summary>Begins to watch for data centres that have missed writes. Dispose of the result before the store.</summary>
+    internal SeparationWatch WatchSeparations() => new(this, _statements, () => _watch.HintWindow, _time, _logger);
 
     /// <inheritdoc cref="ThroughEach"/>
     internal IReadOnlyList<(string Address, IEntryStore Entries)> EntriesThroughEach() =>

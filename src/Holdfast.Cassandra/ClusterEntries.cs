@@ -53,7 +53,7 @@ internal sealed class ClusterEntries(
     }
 
     protected override ValueTask<CqlResult> SelectAsync(SessionKey key, CancellationToken cancellationToken) =>
-        Cluster.ExecuteAsync(statements.Get, new SessionValues(key), null, cancellationToken);
+        GetAsync(new SessionValues(key), deadline, cancellationToken);
 
     protected override async ValueTask<WriteResult> SetAsync(Change put, SessionTtl ttl, CancellationToken cancellationToken)
     {
@@ -83,9 +83,15 @@ internal sealed class ClusterEntries(
                 NoteTtl(values.Key, ttl);
             }
 
-            return Cluster.ExecuteAsync(statement, values, timestamp, deadline - Time.GetElapsedTime(began), cancellationToken);
+            TimeSpan left = deadline - Time.GetElapsedTime(began);
+            return statement == statements.Get
+                ? GetAsync(values, left, cancellationToken)
+                : Cluster.ExecuteAsync(statement, values, timestamp, left, cancellationToken);
         });
     }
+
+    private ValueTask<CqlResult> GetAsync(SessionValues key, TimeSpan within, CancellationToken cancellationToken) =>
+        Store.EachQuorumReads.ReadAsync(statements.Get, statements.GetEverywhere, key, within, cancellationToken);
 
     /// <param name="earlier">The timestamp of an attempt that is in doubt. With it, the delete spares what was written since.</param>
     private async ValueTask<WriteResult> DeleteAsync(

@@ -21,6 +21,7 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
         );
         string? mode = await ReadSettingAsync("storage_compatibility_mode");
         string? window = await ReadSettingAsync("max_hint_window") ?? await ReadSettingAsync("max_hint_window_in_ms"); // the name before 4.1
+        bool keepsNoHints = await ReadSettingAsync("hinted_handoff_enabled") == "false";
         string? diskWarning = await ReadSettingAsync(DiskGuardrail.Setting);
         int? percentage = int.TryParse(diskWarning, CultureInfo.InvariantCulture, out int read)
             ? read
@@ -43,7 +44,9 @@ internal sealed class ClusterFactsReader(CqlCluster cluster, CassandraStoreOptio
                 .Select(coordinator => coordinator.ReleaseVersion)
                 .Where(version => version.Length > 0)
                 .MinBy(StartupChecks.ParseVersion),
-            window is null ? earlier?.HintWindow : StartupChecks.ParseDuration(window),
+            keepsNoHints ? TimeSpan.Zero
+                : window is null ? earlier?.HintWindow
+                : StartupChecks.ParseDuration(window),
             mode ?? earlier?.CompatibilityMode,
             Clocks: []
         )

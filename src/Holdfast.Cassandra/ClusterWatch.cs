@@ -9,8 +9,6 @@ namespace Holdfast.Cassandra;
 /// </summary>
 internal sealed class ClusterWatch : IAsyncDisposable
 {
-    private const string OtherDataCenter = "another data centre";
-
     private static readonly TimeSpan s_judgeEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_readEvery = TimeSpan.FromMinutes(10);
 
@@ -55,6 +53,9 @@ internal sealed class ClusterWatch : IAsyncDisposable
 
     /// <summary>The store notes the life of each write here.</summary>
     public LongestTtl LongestTtl { get; } = new();
+
+    /// <summary>For how long a node may be away without missing writes for good.</summary>
+    public TimeSpan HintWindow => HostAbsences.Limit(_facts?.HintWindow, _facts?.GraceSeconds);
 
     public IReadOnlyList<ClusterWarning> Warnings()
     {
@@ -126,11 +127,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     private ClusterFacts WithPresentState(ClusterFacts facts)
     {
         IReadOnlyList<CoordinatorStatus> hosts = _cluster.CoordinatorsEverywhere();
-        HostPresence[] presences =
-        [
-            .. hosts.Select(host => new HostPresence(host.Host.ToString(), host.Address, IsAway(host))),
-            new(OtherDataCenter, OtherDataCenter, _deletes is { IsDataCenterAway: true }),
-        ];
+        HostPresence[] presences = [.. hosts.Select(host => new HostPresence(host.Host.ToString(), host.Address, IsAway(host)))];
         return facts with
         {
             Clocks =
@@ -140,7 +137,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
                 select new HostClock(host.Address, host.ClockOffset.GetValueOrDefault(), host.ClockUncertainty),
             ],
             LongestTtl = LongestTtl.Value,
-            Absences = _absences.Observe(presences, HostAbsences.Limit(facts.HintWindow, facts.GraceSeconds), Now),
+            Absences = _absences.Observe(presences, HintWindow, Now),
         };
     }
 

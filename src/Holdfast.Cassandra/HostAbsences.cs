@@ -5,7 +5,7 @@ namespace Holdfast.Cassandra;
 /// <param name="IsAway">True while it may miss deletes.</param>
 internal sealed record HostPresence(string Id, string Name, bool IsAway);
 
-/// <summary>A host or a data centre was away for so long that it needs a repair.</summary>
+/// <summary>A host was away for so long that it needs a repair.</summary>
 internal sealed record Absence(string Name, TimeSpan Length, bool IsOver);
 
 /// <summary>Finds hosts that were away for longer than Cassandra keeps their deletes. Not thread-safe.</summary>

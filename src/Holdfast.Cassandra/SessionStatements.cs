@@ -22,6 +22,7 @@ internal sealed class SessionStatements
         };
         Set = new CqlStatement("set", $"INSERT INTO {table} (key, value) VALUES (?, ?) USING TTL ?", options.SetConsistency);
         GetAtQuorum = AtQuorum(Get);
+        GetEverywhere = EachQuorumReads.Widen(Get);
         SetAtQuorum = AtQuorum(Set);
         DeleteFallsBack = options.DeleteFallback && options.DeleteConsistency == ConsistencyLevel.EachQuorum;
         Delete = new CqlStatement("delete", delete, options.DeleteConsistency)
@@ -49,12 +50,15 @@ internal sealed class SessionStatements
 
     public CqlStatement GetAtQuorum { get; }
 
+    public CqlStatement GetEverywhere { get; }
+
     public CqlStatement SetAtQuorum { get; }
 
     /// <summary>Rare, so it is not prepared.</summary>
     public string Truncate { get; }
 
-    public IReadOnlyList<CqlStatement> All => [.. new[] { Get, GetWriteTime, Set, Delete, DeleteLocally, GetAtQuorum, SetAtQuorum }.Distinct()];
+    public IReadOnlyList<CqlStatement> All =>
+        [.. new[] { Get, GetWriteTime, Set, Delete, DeleteLocally, GetAtQuorum, SetAtQuorum, GetEverywhere }.Distinct()];
 
     private static CqlStatement AtQuorum(CqlStatement statement) => statement.Consistency == ConsistencyLevel.LocalQuorum
         ? statement

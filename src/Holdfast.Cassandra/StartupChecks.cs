@@ -169,15 +169,14 @@ internal static class StartupChecks
                 "final logout");
         }
 
-        // Within one data centre, each quorum has a replica that got the delete.
-        bool canReadMissDelete = facts.Replication?.FactorByDataCenter.Count > 1
-            || options.GetConsistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne;
+        // Each quorum has a replica that got the delete. If a whole data centre has missed it, SeparationWatch widens the reads.
+        bool canReadMissDelete = options.GetConsistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne;
         if (facts.HintWindow is { } window && canReadMissDelete && seconds > window.TotalSeconds)
         {
             yield return new(Check.Hints,
                 Text($"Cassandra keeps deletes for {window.TotalHours:0.#} h for nodes that are away (max_hint_window), ")
-                + $"and sessions live {life}: after a longer outage, deleted sessions come back in that data centre; "
-                + "raise the hint window, or run a repair before it serves",
+                + $"and sessions live {life}: after a longer outage, a read of one replica returns deleted sessions; "
+                + "set cassandra.get_consistency to local_quorum, or raise the hint window",
                 subject);
         }
     }
@@ -187,8 +186,8 @@ internal static class StartupChecks
         select new Finding(
             Check.Repair,
             Text($"{absence.Name} {(absence.IsOver ? "was" : "has been")} away for {absence.Length.TotalHours:0.#} h, ")
-            + "so Cassandra may not have kept its deletes: deleted sessions can come back; "
-            + $"run 'nodetool repair {options.Keyspace}' there {(absence.IsOver ? "unless that is done" : "before it serves")}",
+            + "so it may lack logouts, which are undone if a second replica lacks them too; "
+            + $"run 'nodetool repair --full {options.Keyspace}' there {(absence.IsOver ? "unless that is done" : "when it is back")}",
             $"{absence.Name} {absence.IsOver}");
 
     /// <summary>Without the schema, its finding is enough: the checks run again when it exists.</summary>
@@ -209,7 +208,7 @@ internal static class StartupChecks
         {
             yield return NotRun(Check.Hints,
                 "max_hint_window cannot be read from system_views.settings (no grant, or a server without it, such as ScyllaDB); "
-                + "compare it with the TTL of sessions yourself");
+                + "Holdfast assumes 3 h, so make sure that it is not shorter");
         }
 
         if (facts.Clocks.Count == 0)

@@ -24,6 +24,7 @@ internal sealed class AtomicStatements
             $"SELECT kind, value, ends_at_ms, hides_until_ms, version, receipts, TTL(version) FROM {Table} WHERE key = ?",
             columns: 7
         );
+        GetEverywhere = EachQuorumReads.Widen(Get);
         Swap = CreateSwap("swap", ConsistencyLevel.LocalQuorum, like: null);
         SwapForDelete = plain.Delete.Consistency is ConsistencyLevel.EachQuorum or ConsistencyLevel.Quorum or ConsistencyLevel.All
             ? CreateSwap("swap_for_delete", plain.Delete.Consistency, plain.Delete)
@@ -67,6 +68,8 @@ internal sealed class AtomicStatements
 
     public CqlStatement Get { get; }
 
+    public CqlStatement GetEverywhere { get; }
+
     /// <summary>Replaces a row if it has a version. It can be repeated, also on two coordinators at once: only one of them applies.</summary>
     public CqlStatement Swap { get; }
 
@@ -87,7 +90,19 @@ internal sealed class AtomicStatements
     public CqlStatement DeletePattern { get; }
 
     public IEnumerable<CqlStatement> All =>
-        new[] { Get, Swap, SwapForDelete, GetForDelete, ListTables, GetPatterns, GetPatternsOfOne, SetPattern, DeletePattern }
+        new[]
+        {
+            Get,
+            Swap,
+            SwapForDelete,
+            GetForDelete,
+            ListTables,
+            GetPatterns,
+            GetPatternsOfOne,
+            SetPattern,
+            DeletePattern,
+            GetEverywhere,
+        }
             .OfType<CqlStatement>()
             .Distinct();
 

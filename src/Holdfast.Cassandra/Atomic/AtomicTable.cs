@@ -12,6 +12,7 @@ namespace Holdfast.Cassandra.Atomic;
 internal sealed class AtomicTable(
     CqlCluster cluster,
     AtomicStatements statements,
+    EachQuorumReads reads,
     DeleteFallback? deleteFallback,
     TimeSpan deadline,
     TimeProvider time
@@ -28,10 +29,10 @@ internal sealed class AtomicTable(
     /// <param name="began">The timestamp at which the operation began.</param>
     public async ValueTask<AtomicRow> ReadAsync(SessionKey key, long began, CancellationToken cancellationToken)
     {
-        CqlResult result = await cluster.ExecuteAsync(
+        CqlResult result = await reads.ReadAsync(
             statements.Get,
+            statements.GetEverywhere,
             new SessionValues(key),
-            null,
             LeftSince(began),
             cancellationToken
         );

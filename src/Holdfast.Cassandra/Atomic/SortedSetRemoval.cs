@@ -51,7 +51,7 @@ internal sealed class SortedSetRemoval
             return default;
         }
 
-        AtomicTable table = new(cluster, _atomic, deleteFallback: null, deadline, _time);
+        AtomicTable table = new(cluster, _atomic, new EachQuorumReads(cluster, _time), deleteFallback: null, deadline, _time);
         (int removed, int kept) = (0, 0);
         await foreach (List<RowHead> page in table.ReadAllAsync(cancellationToken))
         {

@@ -7,7 +7,12 @@ using Holdfast.Engines.Features;
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Shows and steers the coordinators of the CQL client.</summary>
-internal sealed class CassandraCoordinators(CassandraSessionStore store, DrainedHost drained, TimeProvider time) : ICoordinators
+internal sealed class CassandraCoordinators(
+    CassandraSessionStore store,
+    DrainedHost drained,
+    SeparationWatch separations,
+    TimeProvider time
+) : ICoordinators
 {
     private readonly CqlCluster _cluster = store.Cluster;
 
@@ -42,8 +47,19 @@ internal sealed class CassandraCoordinators(CassandraSessionStore store, Drained
             : new(StopVerdict.No, "no coordinator has this address.");
     }
 
-    public Task<bool> UndrainAsync(string address, CancellationToken cancellationToken) =>
-        drained.ChangeAsync(() => _cluster.Undrain(address), cancellationToken);
+    public async Task<StopAnswer> UndrainAsync(string address, CancellationToken cancellationToken)
+    {
+        if (separations.DataCenters?.Contains(address) is true)
+        {
+            return await separations.TryNoteRepairAsync(cancellationToken)
+                ? new(StopVerdict.Yes, "the data centre counts as repaired.")
+                : new(StopVerdict.NotNow, "not every data centre answers. Start or reconnect the nodes, and repair them first.");
+        }
+
+        return await drained.ChangeAsync(() => _cluster.Undrain(address), cancellationToken)
+            ? new(StopVerdict.Yes, "the coordinator is used again.")
+            : new(StopVerdict.No, "no coordinator has this address.");
+    }
 
     public void SetMode(HealthMode mode) => _cluster.Observe = mode == HealthMode.Observe;
 

@@ -18,6 +18,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
     private CassandraSessionStore? _store;
     private DrainedHost? _drained;
+    private SeparationWatch? _separations;
     private volatile IReadOnlyList<(string Setting, DateTime Expiry)> _expiries = [];
 
     public string Name => "Cassandra";
@@ -37,7 +38,8 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             ),
             Hosts = this,
             HostStops = _store is null ? null : new HostStops(_store, time),
-            Coordinators = _drained is null ? null : new CassandraCoordinators(Store, _drained, time),
+            Coordinators =
+                _drained is null || _separations is null ? null : new CassandraCoordinators(Store, _drained, _separations, time),
         };
 
     private Capabilities Configured =>
@@ -62,6 +64,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
                 meters
             );
             _drained = new(_store, time);
+            _separations = _store.WatchSeparations();
             _expiries = ReadExpiries();
             return _store.Entries!;
         }
@@ -84,6 +87,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     public async ValueTask CloseAsync()
     {
         await (_drained?.DisposeAsync() ?? default);
+        await (_separations?.DisposeAsync() ?? default);
         await Store.DisposeAsync();
     }
 
@@ -170,6 +174,14 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
         }
 
         var answer = await stops.AskAsync(host: null, claim: false, cancellationToken);
+        if (_separations?.Problem is { } problem)
+        {
+            return new(StatusHealth.Degraded, $"All sessions are served, but {problem}.")
+            {
+                MayHostStop = answer.Verdict == StopVerdict.Yes,
+            };
+        }
+
         return answer.Verdict == StopVerdict.Yes
             ? new(StatusHealth.Healthy, "All sessions are served, and one host may go down.") { MayHostStop = true }
             : new(StatusHealth.Degraded, $"All sessions are served, but no host may go down: {answer.Reason}");

@@ -26,7 +26,7 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
     private readonly LabCluster _cluster;
     private readonly VerdictTimeline _verdicts;
 
-    private ClusterOnSockets(ulong seed)
+    private ClusterOnSockets(ulong seed, TimeSpan? hintWindow = null)
     {
         string baseAddress = string.Create(CultureInfo.InvariantCulture, $"127.{200 + (int)(seed % 20)}.{Environment.ProcessId % 250}.1");
         Scheduler scheduler = new(seed, TimeProvider.System.GetUtcNow() - LabCluster.WarmUp);
@@ -34,6 +34,7 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
         {
             Datacenters = [new("eqiad", 3), new("codfw", 3)],
             BaseAddress = baseAddress,
+            Timeouts = hintWindow is { } window ? new() { HintWindow = window } : new(),
             Port = Ports.Free(baseAddress),
             Membership = new MembershipTimings
             {
@@ -84,9 +85,9 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
     /// <summary>Opens its ports.</summary>
     public Task OpenAsync() => _transport.StartAsync();
 
-    public static async Task<ClusterOnSockets> StartAsync(ulong seed)
+    public static async Task<ClusterOnSockets> StartAsync(ulong seed, TimeSpan? hintWindow = null)
     {
-        ClusterOnSockets cluster = Make(seed);
+        ClusterOnSockets cluster = new(seed, hintWindow);
         await cluster.OpenAsync();
         CqlClusterOptions client = new() { ContactPoints = cluster.Hosts, Port = cluster.Port, LocalDataCenter = "eqiad", Keyspace = "kask" };
         await using CqlCluster schema = new(client, [], TimeProvider.System, NullLoggerFactory.Instance, null);

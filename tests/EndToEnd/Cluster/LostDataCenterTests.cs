@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Holdfast.Acceptance.Crash;
 using Holdfast.Testing.Incidents.Plans;
 using Xunit;
@@ -6,7 +7,7 @@ using static Holdfast.Acceptance.Cluster.InstanceCalls;
 
 namespace Holdfast.Acceptance.Cluster;
 
-/// <summary>All hosts of the local data centre are killed.</summary>
+/// <summary>All hosts of a data centre are killed.</summary>
 public sealed class LostDataCenterTests
 {
     [Fact]
@@ -31,5 +32,30 @@ public sealed class LostDataCenterTests
 
         Task UsedAsync(string dataCenter) => Eventually.TrueAsync(
             async () => (string?)(await ClusterAsync(holdfast))["dataCenterInUse"] == dataCenter, $"requests that go to {dataCenter}");
+    }
+
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Long)]
+    public async Task A_data_centre_that_has_outlasted_its_hints_degrades_the_status_until_the_operator_has_repaired_it()
+    {
+        const string Remedy = "run 'nodetool repair --full kask' on each node of codfw, and then 'holdfast coordinators undrain codfw'";
+        await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(13, hintWindow: TimeSpan.FromSeconds(5));
+        await using (HoldfastProcess first = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true))
+        {
+            await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.Zero, "kill", "codfw")));
+            await Eventually.TrueAsync(() => AsksForRepairAsync(first), "the remedy in the status");
+            Assert.Contains("(409)", (await CommandAsync(first, 1, "coordinators", "undrain", "codfw")).Error, StringComparison.Ordinal);
+        }
+
+        await cluster.HealAsync();
+        await using HoldfastProcess second = await HoldfastProcess.StartOnClusterAsync(cluster, protection: true);
+        await Eventually.TrueAsync(() => AsksForRepairAsync(second), "the remedy after a restart");
+
+        await Eventually.TrueAsync(
+            async () => (await RunAsync(second, "coordinators", "undrain", "codfw")).ExitCode == 0 && !await AsksForRepairAsync(second),
+            "a status without the remedy");
+
+        static async Task<bool> AsksForRepairAsync(HoldfastProcess holdfast) =>
+            ((string?)JsonNode.Parse((await RunAsync(holdfast, "status", "--json")).Output)!["summary"])!.Contains(Remedy, StringComparison.Ordinal);
     }
 }

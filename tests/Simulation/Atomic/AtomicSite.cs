@@ -18,10 +18,11 @@ internal sealed class AtomicSite : IDisposable
     private readonly SynchronizationContext? _context = SynchronizationContext.Current;
     private int _instances;
 
-    public AtomicSite(ulong seed = 1, bool hasTables = true, bool isScripted = false)
+    public AtomicSite(ulong seed = 1, bool hasTables = true, bool isScripted = false, TimeSpan? hintWindow = null)
     {
         SynchronizationContext.SetSynchronizationContext(null); // continuations must stay on the one thread
         ClusterOptions cluster = new() { Datacenters = [new("eqiad", 3), new("codfw", 3)] };
+        cluster = hintWindow is { } window ? cluster with { Timeouts = new() { HintWindow = window } } : cluster;
         Lab = new SimulatedLab(seed, cluster);
         Scripted = isScripted ? new ScriptedTransport(new LabTransport(Lab.Clients), Lab.Scheduler) : null;
         _log = new SimulationLog(Lab.Scheduler);

@@ -40,7 +40,7 @@ public sealed class ClusterWarningTests
     [InlineData("renew")]
     public void The_life_that_a_client_asks_for_is_compared_with_the_hint_window_and_the_grace(string request)
     {
-        using RequestSite site = new(store: s_short);
+        using RequestSite site = new(store: s_short with { GetConsistency = ConsistencyLevel.LocalOne });
         CassandraSessionStore store = site.Store!;
         SessionTtl month = new(30 * 24 * Hour);
         ReadOnlySequence<byte> value = new([1]);
@@ -76,25 +76,7 @@ public sealed class ClusterWarningTests
         site.ClientTime.Jump(hours * Hour);
         site.Run(20);
 
-        Assert.Equal(lines, Count(site, "nodetool repair sessions"));
-    }
-
-    /// <summary>The instance reaches all hosts, but the data centres do not reach each other.</summary>
-    [Fact]
-    public void A_data_centre_that_misses_deletes_for_longer_than_the_hint_window_needs_a_repair()
-    {
-        using RequestSite site = new(store: s_short);
-        site.Transport.Script = asked =>
-            asked is { IsUsers: true, Level: ConsistencyLevel.EachQuorum } ? Reply.Unavailable : null;
-
-        for (int minutes = 0; minutes < 200; minutes += 5)
-        {
-            site.Await(site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask());
-            site.ClientTime.Jump(5 * 60);
-            site.Run(1.5);
-        }
-
-        Assert.Equal(1, Count(site, "another data centre has been away"));
+        Assert.Equal(lines, Count(site, "nodetool repair --full sessions"));
     }
 
     [Theory]

@@ -82,7 +82,11 @@ public sealed class LogTests(ITestOutputHelper output)
     [InlineData(4, true)]
     public void A_hint_window_that_is_shorter_than_the_life_of_sessions_is_logged_at_the_start(int hours, bool isLogged)
     {
-        using RequestSite site = new(store: new CassandraStoreOptions { DefaultTtl = new SessionTtl(hours * 60 * 60) });
+        using RequestSite site = new(store: new CassandraStoreOptions
+        {
+            DefaultTtl = new SessionTtl(hours * 60 * 60),
+            GetConsistency = Cql.ConsistencyLevel.LocalOne,
+        });
 
         Assert.Equal(isLogged, site.Log.Any(line => line.Contains(" Warning Hints: Cassandra keeps deletes for 3 h ", StringComparison.Ordinal)));
     }

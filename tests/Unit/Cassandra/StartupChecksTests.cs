@@ -1,3 +1,4 @@
+using Holdfast.Cql;
 using Holdfast.Cql.Routing;
 using Holdfast.Sessions;
 using Xunit;
@@ -65,7 +66,8 @@ public sealed class StartupChecksTests
         longest.Note(new SessionTtl(seconds));
         longest.Note(new SessionTtl(60));
 
-        Assert.Equal(findings, Judge(s_sound with { LongestTtl = longest.Value }).Count);
+        CassandraStoreOptions readsOne = new() { GetConsistency = ConsistencyLevel.LocalOne }; // so the hint window counts too
+        Assert.Equal(findings, StartupChecks.Judge(s_sound with { LongestTtl = longest.Value }, readsOne, s_now).Count());
     }
 
     [Theory]
@@ -103,10 +105,12 @@ public sealed class StartupChecksTests
             s_sound with { GraceSeconds = grace }, new CassandraStoreOptions { DefaultTtl = new(600), FinalLogout = TimeSpan.FromHours(1) }, s_now)]);
 
     [Theory]
-    [InlineData(24, false)]
-    [InlineData(3, true)]
-    public void Deletes_are_kept_for_nodes_that_are_away_as_long_as_sessions_live(int hours, bool told) =>
-        Expect(told, Check.Hints, Judge(s_sound with { HintWindow = TimeSpan.FromHours(hours) }));
+    [InlineData(24, ConsistencyLevel.LocalOne, false)]
+    [InlineData(3, ConsistencyLevel.LocalOne, true)]
+    [InlineData(3, ConsistencyLevel.LocalQuorum, false)]
+    public void Reads_of_one_replica_need_hints_for_as_long_as_sessions_live(int hours, ConsistencyLevel level, bool told) =>
+        Expect(told, Check.Hints, [.. StartupChecks.Judge(
+            s_sound with { HintWindow = TimeSpan.FromHours(hours) }, new CassandraStoreOptions { GetConsistency = level }, s_now)]);
 
     [Theory]
     [InlineData("3h", 180)]
