@@ -98,6 +98,9 @@ internal static class RecordFamilies
     /// <summary>The coordinator of a data centre that an operator has drained.</summary>
     public static RecordFamily DrainedHost { get; } = Add("drained/", "DrainedHost", "for ever", Readable);
 
+    /// <summary>A data centre has served while another was away, so the other may lack logouts.</summary>
+    public static RecordFamily Separation { get; } = Add("separation/", "SeparationWatch", "for ever", Readable);
+
     /// <summary>An operator has taken an instance out of use that cannot note this in its own folder.</summary>
     public static RecordFamily Depooled { get; } = Add("depooled/", "Depooling", "until 'holdfast pool'", Readable);
 

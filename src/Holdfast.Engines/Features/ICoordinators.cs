@@ -10,8 +10,8 @@ internal interface ICoordinators
     /// <summary>Takes a coordinator out of service for all instances of the data centre, if the answer is yes.</summary>
     Task<StopAnswer> DrainAsync(string address, CancellationToken cancellationToken);
 
-    /// <summary>Returns false if no coordinator has this address.</summary>
-    Task<bool> UndrainAsync(string address, CancellationToken cancellationToken);
+    /// <summary>Uses a coordinator again, or notes that a data centre is repaired. The answer is no if neither has this name.</summary>
+    Task<StopAnswer> UndrainAsync(string address, CancellationToken cancellationToken);
 
     void SetMode(HealthMode mode);
 }

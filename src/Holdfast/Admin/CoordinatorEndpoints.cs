@@ -66,10 +66,15 @@ internal static class CoordinatorEndpoints
             return;
         }
 
-        await (await coordinators.UndrainAsync(request.Address, context.RequestAborted)
-            ? ShowAsync(context, coordinators)
-            : AdminHttp.RefuseAsync(
-                context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator has this address; GET {Path} lists them.")));
+        var answer = await coordinators.UndrainAsync(request.Address, context.RequestAborted);
+        await (answer.Verdict switch
+        {
+            StopVerdict.Yes => ShowAsync(context, coordinators),
+            StopVerdict.No => AdminHttp.RefuseAsync(
+                context, new("Not found", StatusCodes.Status404NotFound, $"No coordinator or data centre has this name; GET {Path} lists them.")),
+            _ => AdminHttp.RefuseAsync(
+                context, new("Conflict", StatusCodes.Status409Conflict, $"{request.Address} does not count as repaired: {answer.Reason}")),
+        });
     }
 
     private static async Task SetModeAsync(HttpContext context, ICoordinators coordinators)

@@ -21,9 +21,11 @@ internal static class CoordinatorsCommand
             _ => (HttpMethod.Get, CoordinatorEndpoints.Path, null),
             isRead: true);
         coordinators.Add(Moving(
-            terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running requests finish.", CoordinatorEndpoints.DrainPath));
+            terminal, "drain", "Stops sending requests to a Cassandra node, for maintenance. Running requests finish.", CoordinatorEndpoints.DrainPath,
+            "The Cassandra node's address, with or without its port."));
         coordinators.Add(Moving(
-            terminal, "undrain", "Uses a drained Cassandra node again, as soon as it answers test queries.", CoordinatorEndpoints.UndrainPath));
+            terminal, "undrain", "Uses a drained Cassandra node again, as soon as it answers test queries.", CoordinatorEndpoints.UndrainPath,
+            "The Cassandra node's address, with or without its port. Or the name of a data centre, to tell Holdfast that you have repaired it."));
         Argument<HealthMode> mode = new("MODE") { Description = "act: avoids a failing Cassandra node while others work. observe: only reports it." };
         Command switching = new("mode", "Sets whether the instance avoids failing Cassandra nodes, until it restarts.") { mode };
         coordinators.Add(Asking(terminal, switching, parsed => (
@@ -32,9 +34,9 @@ internal static class CoordinatorsCommand
         return coordinators;
     }
 
-    private static Command Moving(Terminal terminal, string name, string description, string path)
+    private static Command Moving(Terminal terminal, string name, string description, string path, string addressHelp)
     {
-        Argument<string> address = new("ADDRESS") { Description = "The Cassandra node's address, with or without its port." };
+        Argument<string> address = new("ADDRESS") { Description = addressHelp };
         return Asking(terminal, new(name, description) { address }, parsed => (
             HttpMethod.Post, path,
             JsonContent.Create(new CoordinatorRequest(parsed.GetRequiredValue(address)), AdminJson.Default.CoordinatorRequest)));
