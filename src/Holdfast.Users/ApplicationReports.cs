@@ -91,13 +91,9 @@ internal sealed class ApplicationReports(bool areLogoutsFinal, Roster roster)
             var (_, framework) when framework == FrameworkVariants.Package => (true, "Logouts are final."),
             _ when !areLogoutsFinal => (false, "Logouts are not final, because sessions.final_logout is 0s."),
             (Protection.None, null) => (false, "Logouts are final only if sessions.final_logout_prefixes has these keys."),
-            (Protection.None, { AllowsFinalLogouts: false } framework) => (
-                false,
-                $"Logouts are not final. They are final only {framework.NeedsForFinalLogouts}."
-            ),
             (Protection.None, var framework) => (
                 false,
-                $"Logouts are not final on this storage. With --framework {framework.Name} they are, and each save costs two reads."
+                $"Logouts are not final. They are final only {framework.NeedsForFinalLogouts}."
             ),
             (_, { } framework) when Tombstones.WaitsForUpgrade(framework.Reuse, roster) => (
                 false,
@@ -109,10 +105,6 @@ internal sealed class ApplicationReports(bool areLogoutsFinal, Roster roster)
                     + $"Let it delete the session with {framework.DeletedBy}."
             ),
             (_, { AllowsFinalLogouts: true, NeedsForFinalLogouts: { } need }) => (true, $"Logouts are final only {need}."),
-            (Protection.TombstoneForSlowPages, _) => (
-                true,
-                "Logouts that delete the session are final against pages that take a second or more."
-            ),
             _ => (true, "Logouts that delete the session are final."),
         };
 

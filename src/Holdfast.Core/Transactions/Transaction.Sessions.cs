@@ -35,7 +35,7 @@ internal sealed partial class Transaction
         var (tombstones, loadedAtMs) = (service.Tombstones, _command.Requester.Notes?.LoadedAtMs(key));
         if (
             service.Recognizer.Recognize(key, value) is not { } session
-            || !tombstones.Final.LooksForTombstone(key, session, loadedAtMs, NowMs)
+            || !tombstones.Final.LooksForTombstone(key, session)
             || _slots.Find(key)?.Order.Has(Intent.Create) is true
         )
         {

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Xunit;
 
@@ -59,6 +60,41 @@ public sealed class SlowPageTests
             await proxy.Connect().ExpectAsync($"SET {Key} {OfPhp} -> +OK", $"EXISTS {Key} -> :1");
 
             Assert.Equal(links, site.Instances[0].Connections);
+        });
+
+    [Fact]
+    public void On_Cassandra_even_a_quick_page_of_PHP_undoes_no_logout() =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync();
+            var (page, logout, login) = (proxy.Connect(), proxy.Connect(), proxy.Connect());
+            await page.ExpectAsync($"SET {Key} {OfPhp} -> +OK", $"GET {Key} -> $10");
+            await site.PassAsync(0.1);
+            await logout.ExpectAsync($"DEL {Key} -> :1");
+            await site.PassAsync(0.1);
+
+            await page.ExpectAsync($"SET {Key} {OfPhp} -> +OK");
+
+            await login.ExpectAsync($"GET {Key} -> $-1", $"SET {Key} user|i:18; -> +OK", $"GET {Key} -> $10 user|i:18;");
+        });
+
+    [Fact]
+    public void On_Cassandra_a_page_of_Gitea_undoes_no_logout() =>
+        ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
+        {
+            const string Id = "4955256f3babd9d4";
+            const string OfGitea =
+                "DX8EAQL/gAABEAEQAABi/4AAAwZzdHJpbmcMBQADdWlkBWludDY0BAIAAgZzdHJpbmcMBwAFdW5hbWUGc3RyaW5nDAUAA2FkYQZzdHJpbmcMFgAUdXNl"
+                + "ckhhc1R3b0ZhY3RvckF1dGgEYm9vbAICAAA=";
+            var session = Encoding.Latin1.GetString(Convert.FromBase64String(OfGitea));
+            var redis = (await site.StartAsync()).Connect();
+            await redis.AskAsync("SET", Id, session);
+            await redis.ExpectAsync($"EXISTS {Id} -> :1", $"DEL {Id} -> :1");
+            await site.PassAsync(5);
+
+            await redis.AskAsync("SET", Id, session);
+
+            await redis.ExpectAsync($"EXISTS {Id} -> :0");
         });
 
     [Fact]

@@ -83,7 +83,7 @@ internal ref struct GuardPlan
         // The last change of the key decides. So a delete and a write in one transaction are a write.
         var (order, arrival) = (slot.Order, _facts.Clocks.ArrivalOf(slot.Order.Arrival.Latest));
         var logout = slot.FinalLogout is { Protection: not Protection.LaterDelete } ? slot.FinalLogout : null;
-        var isFinal = logout is not null || _tombstones.Final.Concern(slot, arrival.NowMs);
+        var isFinal = logout is not null || _tombstones.Final.Concern(slot);
         var isTimed = checksWrite || order.Leaves is not null;
         if (!isTimed && !isFinal)
         {

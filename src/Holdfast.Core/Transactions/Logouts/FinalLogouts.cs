@@ -14,9 +14,6 @@ internal enum Protection : byte
 
     /// <summary>On Kask's table, the delete gets a timestamp in the future. Cassandra then discards each write until that time.</summary>
     LaterDelete,
-
-    /// <summary>On Kask's table, each look costs two reads. So only the save of a slow page looks for the tombstone.</summary>
-    TombstoneForSlowPages,
 }
 
 /// <summary>A delete that ends a session, and how it is made to hold.</summary>
@@ -28,9 +25,6 @@ internal sealed record FinalLogout(Protection Protection, TimeSpan Ttl, bool Has
 /// <param name="ttl"><c>sessions.final_logout</c>.</param>
 internal sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
 {
-    /// <summary>A page counts as slow if it saves this long after it has read its session.</summary>
-    private const long SlowPageMs = 1_000;
-
     /// <summary>A read can still find a session while its logout is being committed. No commit takes longer than this as a rule.</summary>
     private const long CommitMs = 10_000;
 
@@ -45,12 +39,10 @@ internal sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
         !IsOn || !session.AllowsFinalLogout ? Protection.None
         : store.Capabilities.WriteTimestamps is null || store.Supports(key, Need.Conditions) ? Protection.Tombstone
         : session is { Reuse: IdReuse.Never, IsCertain: true } ? Protection.LaterDelete
-        : session.IsNamed ? Protection.Tombstone
-        : session.Framework.HasConnectionPerPage ? Protection.TombstoneForSlowPages
-        : Protection.None;
+        : Protection.Tombstone;
 
     /// <summary>Whether the commit of a write must look at the final tombstone of its key.</summary>
-    public bool Concern(KeySlot write, long nowMs)
+    public bool Concern(KeySlot write)
     {
         if (write is not { Change: ChangeKind.Put, Session: { } session })
         {
@@ -65,17 +57,11 @@ internal sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
             session.Reuse == IdReuse.Never
             && write is { Basis: not null, Dependency: not Dependency.None }
             && store.Supports(write.Key, Need.Conditions);
-        return isSave && !replacesRead && LooksForTombstone(write.Key, session, write.LoadedAtMs, nowMs);
+        return isSave && !replacesRead && LooksForTombstone(write.Key, session);
     }
 
-    /// <inheritdoc cref="Stops" path="/param"/>
-    public bool LooksForTombstone(in SessionKey key, in RecognizedSession session, long? loadedAtMs, long nowMs) =>
-        ProtectionOf(key, session) switch
-        {
-            Protection.Tombstone => true,
-            Protection.TombstoneForSlowPages => nowMs - loadedAtMs >= SlowPageMs,
-            Protection.None or Protection.LaterDelete => false,
-        };
+    public bool LooksForTombstone(in SessionKey key, in RecognizedSession session) =>
+        ProtectionOf(key, session) == Protection.Tombstone;
 
     /// <summary>Whether a final tombstone drops the save of a session.</summary>
     /// <param name="loadedAtMs">When the save's connection has found that session; null if it found none, or if that is unknown.</param>
