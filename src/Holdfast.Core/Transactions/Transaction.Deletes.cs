@@ -88,6 +88,10 @@ internal sealed partial class Transaction
         var slot = SlotOf(key);
         var valueRead = slot.Value?.Kind ?? (returnsString ? EntryKind.Bytes : null);
         var hasRead = returnsString || isRenamed || (slot.Order.Has(Intent.Look) && slot.Dependency >= Dependency.Value);
+
+        // A store without conditions deletes in any case. This read only makes the reply right, and the commit does not depend on it.
+        await (service.Store.Supports(key, Need.Conditions) ? default : PeekAsync(slot));
+        var isMissing = slot.IsMissing is true;
         var existed = await DeleteAsync(key, isRenamed, endsSession: true);
         if (!existed && service.Store.Traits.MayLag)
         {
@@ -103,7 +107,7 @@ internal sealed partial class Transaction
         }
 
         NoteLogout(slot, unlocks ? null : LogoutRule.TombstoneOfDelete(slot, drains: hasRead && valueRead != EntryKind.Bytes));
-        return existed;
+        return existed && !isMissing;
     }
 
     /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>, or to tell a session.</summary>

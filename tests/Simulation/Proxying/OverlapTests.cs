@@ -84,7 +84,7 @@ public sealed class OverlapTests
             await site.PassAsync(1.01);
 
             site.Instances[0].Route.FailsClients = false;
-            await Connect(site).ExpectAsync("DEL b -> :1");
+            await Connect(site).ExpectAsync("DEL b -> :0"); // the write of b is still waiting
 
             Assert.DoesNotContain((await replies)[..^1], reply => reply[0] == '-');
             Assert.StartsWith(lastReply, (await replies)[^1], StringComparison.Ordinal);

@@ -45,7 +45,7 @@ public sealed class PipelineTests
         const string Pointer = RedisCommandTests.Session;
         var replies = await client.PipelineAsync("SET data 1", $"SET {Pointer} v NX", $"GET {Pointer}", "DEL lock", "GET data");
 
-        Assert.Equal(["+OK", "+OK", "$1\r\nv", ":1", "$1\r\n1"], replies);
+        Assert.Equal(["+OK", "+OK", "$1\r\nv", ":0", "$1\r\n1"], replies);
         Assert.Equal(1, mostRunning);
     }
 

@@ -87,7 +87,7 @@ public sealed class StorageWaitTests
             "both replies"
         );
 
-        Assert.Equal((Ok, ":1\r\n"), (await written, await deleted));
+        Assert.Equal((Ok, ":0\r\n"), (await written, await deleted));
         Assert.Empty(server.Store.Keys);
     }
 
