@@ -95,6 +95,8 @@ public sealed class CassandraSessionStore : SessionStoreAdapter, ITruncation, IW
 
     internal EachQuorumReads EachQuorumReads { get; }
 
+    internal TimeSpan RenewalSlack => _options.RenewalSlack;
+
     internal IReplicas Replicas => new AcknowledgedReplicas(Cluster, _options);
 
     internal long DeletesLocalOnly => _deleteFallback?.LocalOnly ?? 0;

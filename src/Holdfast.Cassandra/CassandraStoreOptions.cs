@@ -41,4 +41,8 @@ public sealed record CassandraStoreOptions
 
     /// <summary>For how long the delete of a final logout must win over later writes, for the checks of the cluster.</summary>
     internal TimeSpan FinalLogout { get; init; }
+
+    /// <summary>A renewed key of Kask's table may expire late by this time, or by a tenth of its TTL if that is less.</summary>
+    /// <remarks>The default is always the tenth, as <see cref="ISessionStore.TouchAsync"/> promises. The program sets <c>sessions.renewal_slack</c>.</remarks>
+    internal TimeSpan RenewalSlack { get; init; } = TimeSpan.FromSeconds(SessionTtl.MaxSeconds);
 }

@@ -76,18 +76,24 @@ internal sealed class ClusterEntries(
     protected override ConditionalWrites BeginConditional(Fence? fence)
     {
         long began = Time.GetTimestamp();
-        return new ConditionalWrites(Cluster, statements, fence, (statement, values, timestamp, cancellationToken) =>
-        {
-            if (values.Ttl is { } ttl)
+        return new ConditionalWrites(
+            Cluster,
+            statements,
+            Store.RenewalSlack,
+            fence,
+            (statement, values, timestamp, cancellationToken) =>
             {
-                NoteTtl(values.Key, ttl);
-            }
+                if (values.Ttl is { } ttl)
+                {
+                    NoteTtl(values.Key, ttl);
+                }
 
-            TimeSpan left = deadline - Time.GetElapsedTime(began);
-            return statement == statements.Get
-                ? GetAsync(values, left, cancellationToken)
-                : Cluster.ExecuteAsync(statement, values, timestamp, left, cancellationToken);
-        });
+                TimeSpan left = deadline - Time.GetElapsedTime(began);
+                return statement == statements.Get
+                    ? GetAsync(values, left, cancellationToken)
+                    : Cluster.ExecuteAsync(statement, values, timestamp, left, cancellationToken);
+            }
+        );
     }
 
     private ValueTask<CqlResult> GetAsync(SessionValues key, TimeSpan within, CancellationToken cancellationToken) =>

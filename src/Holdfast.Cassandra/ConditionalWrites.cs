@@ -13,7 +13,7 @@ internal delegate ValueTask<CqlResult> ExecuteStatement(
 /// Cassandra keeps the value with the highest write time. A renewal writes the value again, 1 µs after the write time that it read. So a new
 /// value or a delete wins on every replica, in any order. Of two renewals at the same moment, the later expiry wins.
 /// </remarks>
-internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements statements, Fence? fence, ExecuteStatement execute)
+internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements statements, TimeSpan slack, Fence? fence, ExecuteStatement execute)
 {
     public async ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken)
     {
@@ -36,7 +36,9 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
     /// <param name="row">Not used after the first wait.</param>
     public async ValueTask<WriteResult> RenewAsync(SessionKey key, CqlRows row, SessionTtl ttl, CancellationToken cancellationToken)
     {
-        if (ttl.IsMetBy(SessionRow.Ttl(row)))
+        // Without slack, only a second renewal within the same second needs no write.
+        SessionTtl longest = new(Math.Min(ttl.WithMargin.Seconds, ttl.Seconds + (int)slack.TotalSeconds));
+        if (SessionRow.Ttl(row) is var left && left >= ttl.Seconds && left <= longest.Seconds)
         {
             return WriteResult.Ok;
         }
@@ -46,7 +48,7 @@ internal sealed class ConditionalWrites(CqlCluster cluster, SessionStatements st
             return WriteResult.Unavailable("Cassandra returned no write time");
         }
 
-        SessionValues renewed = new(key, new ReadOnlySequence<byte>(row.Column(0).ToArray()), ttl.WithMargin);
+        SessionValues renewed = new(key, new ReadOnlySequence<byte>(row.Column(0).ToArray()), longest);
         await cluster.ObserveTimestampAsync(written).ConfigureAwait(false);
 
         // The renewal keeps its own timestamp. The fence still stops one that is late, or that has read a later write.

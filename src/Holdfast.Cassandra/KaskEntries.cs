@@ -7,7 +7,7 @@ namespace Holdfast.Cassandra;
 /// <summary>Kask's table as entries. A subclass decides which coordinators get the statements.</summary>
 /// <remarks>
 /// The table has strings with TTLs of whole seconds, and no versions. So a condition about the basis counts as checked by the read that gave
-/// the basis. A renewal expires up to a tenth later than it asks.
+/// the basis.
 /// </remarks>
 internal abstract class KaskEntries(CassandraSessionStore store, TimeProvider time) : IEntryStore
 {

@@ -19,7 +19,7 @@ internal sealed class SingleCoordinatorStore(CassandraSessionStore store, Sessio
             await ExecuteAsync(statements.Set, new SessionValues(put.Key, put.Value, ttl), _cluster.NextTimestamp(), cancellationToken).ConfigureAwait(false),
             cancellationToken);
 
-    protected override ConditionalWrites BeginConditional(Fence? fence) => new(_cluster, statements, fence, ExecuteAsync);
+    protected override ConditionalWrites BeginConditional(Fence? fence) => new(_cluster, statements, Store.RenewalSlack, fence, ExecuteAsync);
 
     protected override async ValueTask<WriteResult> DeleteAsync(Change delete, CancellationToken cancellationToken)
     {

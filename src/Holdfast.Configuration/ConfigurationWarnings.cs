@@ -102,7 +102,11 @@ internal static class ConfigurationWarnings
         if (engine != StorageEngine.Postgres)
         {
             unused.Add(("postgres", $"{place}: set postgres.url, and storage.engine to postgres, to use PostgreSQL"));
-            unused.Add(("sessions.renewal_slack", "only PostgreSQL uses it: remove it"));
+        }
+
+        if (engine == StorageEngine.Embedded)
+        {
+            unused.Add(("sessions.renewal_slack", "only PostgreSQL and Cassandra use it: remove it"));
         }
 
         if (engine != StorageEngine.Embedded)

@@ -211,7 +211,7 @@ internal static class Settings
             "The alarm that detects logged-out users watches only the keys in these Redis databases, and the sessions of `sessions.frameworks`."),
         Create("sessions.renewal_slack", Duration(TimeSpan.Zero, TimeSpan.FromHours(24)),
             o => o.Storage.Postgres.RenewalSlack, (o, v) => o.Storage.Postgres.RenewalSlack = v,
-            "On PostgreSQL, lets a renewed key expire late by up to this time, so that [most renewals need no write](../storage/postgres.md#renew-without-a-commit). `0s` turns this off."),
+            "On PostgreSQL and in Cassandra's default table, lets a renewed key expire late by up to this time, so that [most renewals need no write](../storage/postgres.md#renew-without-a-commit). `0s` turns this off."),
         Create("sessions.final_logout", Duration(TimeSpan.Zero, TimeSpan.FromMilliseconds(Tombstone.LongestFinalMs)), o => ref o.FinalLogout.Time,
             "For this long after a session is deleted, Holdfast [confirms its late saves, but drops them](../connect/logouts.md). `0s` turns this off."),
         Create("sessions.final_logout_prefixes",

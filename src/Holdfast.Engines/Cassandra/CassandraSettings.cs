@@ -25,6 +25,7 @@ internal static class CassandraSettings
             MaxTtl = options.Limits.MaxTtl,
             DefaultTtl = options.Service.DefaultTtl,
             FinalLogout = options.FinalLogout.Time,
+            RenewalSlack = options.Storage.Postgres.RenewalSlack, // sessions.renewal_slack, which both engines use
             DeadlineAsked = cassandra.QueryTimeout,
         };
 

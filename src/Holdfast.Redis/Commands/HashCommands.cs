@@ -176,7 +176,7 @@ internal static class HashCommands
     {
         var seconds = DistributedCacheText.SlidingSeconds(fields);
         return seconds > 0 && seconds <= Math.Min(call.Server.Sessions.Limits.CommandLifeSeconds.Most, SessionTtl.MaxSeconds)
-            ? new SessionTtl((int)seconds).WithMargin.EndFrom(call.Transaction.NowMs)
+            ? new SessionTtl((int)seconds).EndFrom(call.Transaction.NowMs)
             : Lives.DefaultEnd(call);
     }
 

@@ -42,6 +42,34 @@ public sealed class KasksTableTests
     public void A_string_without_a_TTL_never_expires() =>
         Run((_, redis) => redis.ExpectAsync("SET key value -> +OK", "TTL key -> :-1"));
 
+    [Fact]
+    public void A_renewed_key_ends_when_its_TTL_says() =>
+        Run(
+            async (site, redis) =>
+            {
+                await redis.ExpectAsync("SET longer value EX 10 -> +OK", "EXPIRE longer 100 -> :1");
+                await redis.ExpectAsync("SET shorter value EX 108 -> +OK", "EXPIRE shorter 100 -> :1");
+                await site.PassAsync(98);
+                await redis.ExpectAsync("EXISTS longer shorter -> :2");
+
+                await site.PassAsync(3);
+
+                await redis.ExpectAsync("EXISTS longer shorter -> :0");
+            }
+        );
+
+    [Fact]
+    public void A_delete_counts_only_the_keys_that_existed() =>
+        Run(
+            (_, redis) =>
+                redis.ExpectAsync(
+                    "SET token value -> +OK",
+                    "DEL token other -> :1",
+                    "DEL token -> :0",
+                    $"UNLINK {OfDjango} -> :0"
+                )
+        );
+
     private static void Run(Func<ProxySite, RedisSocket, Task> test) =>
         ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site => await test(site, (await site.StartAsync()).Connect()));
 }

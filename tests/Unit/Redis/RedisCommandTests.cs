@@ -73,7 +73,7 @@ public sealed class RedisCommandTests
         const string WrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n";
         await AssertAsync(client,
             ("HMGET k absexp sldexp data", "*3\r\n$-1\r\n$-1\r\n$-1\r\n"),
-            ("HMSET k absexp -1 sldexp 6000000000 data v", Ok), ("TTL k", ":660\r\n"), ("EXPIRE k 600", ":1\r\n"), ("TTL k", ":660\r\n"),
+            ("HMSET k absexp -1 sldexp 6000000000 data v", Ok), ("TTL k", ":600\r\n"), ("EXPIRE k 600", ":1\r\n"), ("TTL k", ":660\r\n"),
             ("HMGET k absexp sldexp data", "*3\r\n$2\r\n-1\r\n$10\r\n6000000000\r\n$1\r\nv\r\n"),
             ("HMGET k sldexp other absexp", "*3\r\n$10\r\n6000000000\r\n$-1\r\n$2\r\n-1\r\n"),
             ("SET s v", Ok), ("HMGET s data", WrongType), ("SET s $6", Ok), ("HMGET s data", WrongType), ("DEL k s", ":2\r\n"),

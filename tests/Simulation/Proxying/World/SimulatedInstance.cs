@@ -2,6 +2,7 @@ using System.Net;
 using Holdfast.Access;
 using Holdfast.Cassandra;
 using Holdfast.Configuration;
+using Holdfast.Engines.Cassandra;
 using Holdfast.Health;
 using Holdfast.Hosting;
 using Holdfast.Resp.Connections;
@@ -162,7 +163,12 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         }
 
         // The client has deadlines of its own, and a write has its timestamp before it is held up.
-        CassandraStoreOptions options = new() { Keyspace = "sessions", AtomicKeys = new(["atomic*"], Glob.Matches) };
+        CassandraStoreOptions options = new()
+        {
+            Keyspace = "sessions",
+            AtomicKeys = new(["atomic*"], Glob.Matches),
+            RenewalSlack = CassandraSettings.Sessions(new(), new()).RenewalSlack,
+        };
         var store = cassandra.Open(
             options,
             Clock,
