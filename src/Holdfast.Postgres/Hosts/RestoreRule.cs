@@ -5,7 +5,7 @@ internal static class RestoreRule
 {
     public const string Remedy =
         "To log everybody out, run 'holdfast sessions end-all'. To serve its sessions, although those that were logged out since "
-        + "its backup are then back, run 'holdfast sessions accept-restore'";
+        + "its backup are then back, run 'holdfast accept-storage'";
 
     /// <param name="answer">It must have markers.</param>
     /// <param name="trusted">The last answer whose tables this instance has served; null if there is none.</param>

@@ -60,7 +60,6 @@ internal static class AdminHttp
 
 /// <summary>The JSON format of the requests and answers.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(AcceptRestoreAnswer))]
 [JsonSerializable(typeof(AcceptedStorage))]
 [JsonSerializable(typeof(AdminError))]
 [JsonSerializable(typeof(BackupRequest))]

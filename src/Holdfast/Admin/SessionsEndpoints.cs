@@ -27,7 +27,6 @@ internal static partial class SessionsEndpoints
                 await AdminHttp.AnswerAsync(context, await counter.CountAsync(), AdminJson.Default.SessionCount)
             ),
             new("POST", EndAllPath, context => HandleEndAllAsync(context, service, mover.Describe(), restored)),
-            AcceptRestoreEndpoint.Create(restored, service.Logger),
             WhyEndpoint.Create(service, users),
             EndEndpoint.Create(service, users, mover),
         ];

@@ -18,7 +18,6 @@ internal static class SessionsCommand
             DropLockedCommand.Create(terminal),
             EndCommand.Create(terminal),
             EndAll(terminal),
-            AcceptRestoreCommand.Create(terminal),
         };
 
     private static Command Count(Terminal terminal)

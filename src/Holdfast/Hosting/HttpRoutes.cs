@@ -76,17 +76,12 @@ internal sealed class HttpRoutes(Front front, Instance instance)
     private IEnumerable<AdminEndpoint> ListActions()
     {
         var (sessions, mover) = (instance.Doors.Sessions, instance.Mover);
+        var restored = front.Engine.Capabilities.RestoredStorage;
         return
         [
-            .. SessionsEndpoints.Create(
-                sessions,
-                instance.Users,
-                instance.Counter,
-                mover,
-                front.Engine.Capabilities.RestoredStorage
-            ),
+            .. SessionsEndpoints.Create(sessions, instance.Users, instance.Counter, mover, restored),
             .. MoveEndpoints.Create(mover),
-            AcceptStorageEndpoint.Create(instance.Store),
+            AcceptStorageEndpoint.Create(instance.Store, restored, sessions.Logger),
             DropLockedEndpoint.Create(sessions, instance.Secrets),
             ExpireUnlistedEndpoint.Create(
                 sessions,

@@ -122,7 +122,7 @@ public sealed class OneNameTests : IAsyncLifetime
 
         await UntilBothSeeAsync(HostState.Behind);
         Assert.Contains(
-            "sessions accept-restore",
+            "accept-storage",
             (await _reader.CheckHealthAsync(CancellationToken.None)).Reason,
             StringComparison.Ordinal
         );

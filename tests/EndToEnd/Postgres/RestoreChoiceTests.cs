@@ -9,7 +9,7 @@ public sealed class RestoreChoiceTests
 {
     [Theory]
     [InlineData(true, "sessions end-all --yes", 0)]
-    [InlineData(false, "sessions accept-restore", 2)]
+    [InlineData(false, "accept-storage", 2)]
     public async Task Nothing_is_served_before_the_choice(bool isRunning, string choice, int sessions)
     {
         await using var server = await RealPostgres.StartPrimaryAsync();
@@ -46,14 +46,15 @@ public sealed class RestoreChoiceTests
 
         Assert.True(exitCode == 0, output);
         Assert.Equal($":{sessions}\r\n", await read);
-        Assert.Contains("nothing to accept", (await holdfast.RunAsync("sessions", "accept-restore")).Output);
+        Assert.Equal(sessions > 0, output.Contains("serve the restored sessions", StringComparison.Ordinal));
+        Assert.StartsWith("All proxies now use", (await holdfast.RunAsync("accept-storage")).Output);
         await using var later = await HoldfastProcess.StartOnPostgresAsync(url);
         Assert.Equal(sessions, await later.Redis!.AskNumberAsync("EXISTS alice bob"));
     }
 
     private static Task UntilBehindAsync(HoldfastProcess holdfast) =>
         Eventually.TrueAsync(
-            async () => (await holdfast.RunAsync("status")).Output.Contains("accept-restore", StringComparison.Ordinal),
+            async () => (await holdfast.RunAsync("status")).Output.Contains("accept-storage", StringComparison.Ordinal),
             "the remedy"
         );
 }

@@ -47,7 +47,7 @@ public sealed class SuccessionTests
 
     [Theory]
     [InlineData(100, 1, "restart all instances")]
-    [InlineData(200, 1, "holdfast sessions accept-restore")]
+    [InlineData(200, 1, "holdfast accept-storage")]
     public void The_advice_for_the_only_primary_is_not_to_stop_it(long cluster, long timeline, string advice)
     {
         Answer(Server(2, cluster, timeline));
