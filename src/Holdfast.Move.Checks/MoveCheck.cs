@@ -24,17 +24,22 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
     public async Task<CheckReport> RunAsync()
     {
         // First of all, so that the script with which Holdfast introduces itself is not among them.
-        var commands = (await old.ReadInfoAsync("commandstats")).Commands;
+        var commands = OwnScans.Subtract((await old.ReadInfoAsync("commandstats")).Commands);
         var server = await old.DescribeAsync();
         CheckReport report = new($"{server.Product} at {old.Url}");
         SettingsCheck settings = new(options, access, intake, report);
-        OldHabits habits = new() { IsHoldfast = server.IsHoldfast, HasLogins = commands.Any(command => command.Name == "AUTH") };
+        OldHabits habits = new()
+        {
+            IsHoldfast = server.IsHoldfast,
+            HasLogins = commands.Exists(command => command.Name == "AUTH"),
+        };
         if (server.HasOnlyStrings)
         {
             report.Notes.Add(
                 "This Holdfast cannot list its sessions, so each comes over when it is used. Only the strings of database 0 do: "
                     + "any hashes, sets, lists and other databases stay behind."
             );
+            await CheckEarlierMoveAsync(report);
             settings.Run(habits);
             return report;
         }
@@ -45,6 +50,10 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         if (await old.FindForbiddenCommandsAsync(MoveRights.WholeValues) is [_, ..] forbidden)
         {
             report.Problems.Add($"The old store {OldFailures.Forbids(string.Join(", ", forbidden))}.");
+        }
+        else
+        {
+            await CheckEarlierMoveAsync(report);
         }
 
         if ((await old.ReadInfoAsync("replication")).Replicas is > 0 and var replicas)
@@ -93,13 +102,24 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
                 KeysWithoutTtl = counts.Sum(count => count.Keys - count.Expiring),
                 LastDatabase = counts.LastOrDefault().Database,
                 NeedsListing = commandCheck.NeedsListing,
-                HasSubscribers = commands.Any(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
-                HasFlushes = commands.Any(command => OldFlushes.Commands.Contains(command.Name)),
+                HasSubscribers = commands.Exists(command => command.Name is "SUBSCRIBE" or "PSUBSCRIBE"),
+                HasFlushes = commands.Exists(command => OldFlushes.Commands.Contains(command.Name)),
                 Setup = await OldSetup.ReadAsync(old, late.Token),
                 Clients = server.IsHoldfast ? new() : await OldClientRules.ReadAsync(old, late.Token),
             }
         );
         return report;
+    }
+
+    private async Task CheckEarlierMoveAsync(CheckReport report)
+    {
+        EarlierMove earlier = new(old);
+        if (await earlier.FindObstacleAsync() is { } obstacle)
+        {
+            report.Problems.Add($"The move would not begin, because {obstacle}.");
+        }
+
+        await OwnScans.CountAsync(old, earlier.Scans);
     }
 
     private async Task CheckLargeCollectionsAsync(CheckReport report)
@@ -127,7 +147,7 @@ internal sealed class MoveCheck(OldStore old, Intake intake, HoldfastOptions opt
         return isLimited && policy?.StartsWith("allkeys-", StringComparison.Ordinal) is true ? policy : null;
     }
 
-    /// <summary>SCAN would show in the statistics, and a second check would take it for the site's.</summary>
+    /// <summary>The first keys of a SCAN would be the same in each check, so the sample is drawn at random.</summary>
     private async Task<List<byte[]>> DrawAsync(int database, long keys)
     {
         List<byte[]?> drawn = [];

@@ -9,10 +9,7 @@ namespace Holdfast.Move;
 /// <summary>Begins a move in, unless that would hide sessions or undo logouts. One thread at a time may call it.</summary>
 internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord record, int databaseCount, TimeSpan timeout)
 {
-    private const int KeysPerPage = 2_000;
-
-    /// <summary>The marker that has stopped the last attempt. While it exists, the old store need not be scanned again.</summary>
-    private string? _marker;
+    private readonly EarlierMove _earlierMove = new(old);
 
     /// <summary>Returns the state of the move, which another instance may have begun first.</summary>
     /// <exception cref="StoreFailedException">The move cannot begin now.</exception>
@@ -20,7 +17,11 @@ internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord reco
     {
         var server = await old.DescribeAsync();
         await DemandEmptyStoreAsync(stopping);
-        await DemandUnmovedSourceAsync();
+        if (await _earlierMove.FindObstacleAsync() is { } obstacle)
+        {
+            throw new StoreFailedException(obstacle) { IsPermanent = true };
+        }
+
         if (server.IsHoldfast && await OldStorageId.ReadAsync(old, timeout, stopping) is { } id)
         {
             // The new storage continues the old one. With the same id, the proxies of the site use it without being asked.
@@ -42,24 +43,6 @@ internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord reco
         )!;
     }
 
-    private static async Task<string?> ScanForFenceAsync(OldConnection redis)
-    {
-        // The pattern has the exact form of a fence. So the message quotes no key of a client, which could be a credential.
-        var pattern = $"holdfast:moved:{string.Concat(Enumerable.Repeat("[0-9a-f]", 16))}";
-        var cursor = "0";
-        do
-        {
-            var page = await redis.ExecuteAsync(0, "SCAN", cursor, "MATCH", pattern, "COUNT", KeysPerPage);
-            if (page[1].Length > 0)
-            {
-                return (string?)page[1][0];
-            }
-
-            cursor = (string)page[0]!;
-        } while (cursor != "0");
-        return null;
-    }
-
     private async Task DemandEmptyStoreAsync(CancellationToken stopping)
     {
         for (var database = 0; database < databaseCount && store.Capabilities.Listing is { } listing; database++)
@@ -75,33 +58,6 @@ internal sealed class MoveStart(OldStore old, IEntryStore store, MoveRecord reco
                     IsPermanent = true,
                 };
             }
-        }
-    }
-
-    /// <summary>A store from which a move has switched away has missed all logouts since then.</summary>
-    private async Task DemandUnmovedSourceAsync()
-    {
-        var (connection, isHoldfast) = (await old.ConnectAsync(), (await old.DescribeAsync()).IsHoldfast);
-        var likely = isHoldfast ? OldStore.MarkerOfHoldfast : _marker;
-        if (likely is not null && await connection.ExistsAsync(likely))
-        {
-            _marker = likely;
-        }
-        else
-        {
-            _marker = isHoldfast ? null : await ScanForFenceAsync(connection);
-        }
-
-        if (_marker is not null)
-        {
-            throw new StoreFailedException(
-                $"an earlier move has taken the sessions of {old.Url}, so it lacks all logouts since then. "
-                    + "This storage is not the one that they were moved to: check its volume or URL, and remove --from or move.from. "
-                    + $"If that move was only a rehearsal, delete the key {_marker} in the old store"
-            )
-            {
-                IsPermanent = true,
-            };
         }
     }
 }

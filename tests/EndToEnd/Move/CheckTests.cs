@@ -22,6 +22,13 @@ public sealed class CheckTests
         }
 
         Assert.Contains("rdb_changes_since_last_save:3\r\n", await redis.Address.AskAsync("INFO persistence"));
+
+        // The checks have scanned too, but only the site's own SCAN counts.
+        await redis.Address.AskAsync("SCAN 0");
+        Assert.Contains(
+            "would not work: SCAN (1 call): this needs the setting listing.key_file",
+            (await CheckAsync(redis)).Output
+        );
     }
 
     [Fact]

@@ -30,6 +30,10 @@ public sealed class RefusedMoveTests : IDisposable
             Assert.Equal(1, await moved.Redis!.AskNumberAsync("DEL ada"));
         }
 
+        var (exitCode, report) = await CheckAsync($"redis://{old.Authority}");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("would not work: The move would not begin, because an earlier move", report);
+
         await using var empty = Testing.HoldfastProcess.Start(
             _folder.Path,
             ["serve", "--port", "0", "--redis", "0", "--data", "unmounted", "--from", $"redis://{old.Authority}"],
@@ -42,6 +46,7 @@ public sealed class RefusedMoveTests : IDisposable
         Assert.StartsWith("-LOADING", await empty.Redis!.AskAsync("GET ada"));
 
         var marker = Regex.Match(empty.Output, @"delete the key (holdfast:moved:\w+)").Groups[1];
+        Assert.Contains(marker.Value, report);
         await old.AskAsync($"DEL {marker}");
         await empty.Redis!.UntilReplyAsync(Bulk("in"), "GET ada");
     }
