@@ -78,7 +78,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             connections: (2 * options.Connections) + 1, // readers, writers, and the chores
             time,
             logger,
-            options.ReadsStandbys is true,
+            options.ReadsStandbys,
             hasPatroni: options.PatroniPort != 0
         );
         Restored = new RestoredTables(Hosts, time);

@@ -24,20 +24,25 @@ internal sealed class HostWatch : IAsyncDisposable
     private CancellationTokenSource _replaced = new();
     private (int Host, LinkPool Links)? _pool;
     private long _promotions;
+    private volatile bool _readsStandbys;
 
     /// <param name="servers">One for each host.</param>
     /// <param name="connections">How many the requests may have.</param>
+    /// <param name="readsStandbys">Null if Patroni decides that.</param>
     public HostWatch(
         IEnumerable<Server> servers,
         int connections,
         TimeProvider time,
         ILogger logger,
-        bool readsStandbys = false,
+        bool? readsStandbys = false,
         bool hasPatroni = false
     )
     {
         _servers = [.. servers];
-        _election = new Election([.. _servers.Select(server => server.Address)], needsMajority: readsStandbys);
+        _readsStandbys = readsStandbys is true;
+
+        // While no leader of Patroni has answered, this instance may be cut off together with a primary that Patroni has replaced.
+        _election = new Election([.. _servers.Select(server => server.Address)], needsMajority: readsStandbys ?? hasPatroni);
         _lostWrites = new LostWrites(logger);
         (_connections, _time, _logger, _started) = (connections, time, logger, time.GetTimestamp());
         Clocks = new ClockWatch(_servers.Length, () => Now, time, logger);
@@ -65,8 +70,8 @@ internal sealed class HostWatch : IAsyncDisposable
     /// <summary>Whether standby reads are on. Reads ask for this without the lock.</summary>
     public bool ReadsStandbys
     {
-        get => _election.NeedsMajority;
-        set => Update(election => election.NeedsMajority = value);
+        get => _readsStandbys;
+        set => Update(election => election.NeedsMajority = _readsStandbys = value);
     }
 
     /// <summary>How often a primary was replaced while this instance watched.</summary>

@@ -107,6 +107,24 @@ public sealed class HostFactsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_instance_that_starts_cut_off_with_the_old_primary_does_not_read_it_while_Patroni_is_silent()
+    {
+        await using RoutedInstance instance = new(_hosts, readsStandbys: null);
+        await _users.UntilShownByAsync(instance);
+        await _hosts.FailOverAsync(1);
+        await _hosts.FollowAsync(2);
+        await _users.TakeTurnAsync();
+
+        await instance.RestartAsync(1, 2);
+
+        await Eventually.TrueAsync(
+            () => instance.Store.Hosts.Read() is [{ Answer: not null }, { State: HostState.Silent }, { State: HostState.Silent }],
+            "the old primary alone"
+        );
+        Assert.Null(await _users.IsShownByAsync(instance));
+    }
+
+    [Fact]
     public async Task Reads_go_on_between_a_promotion_and_the_moment_when_the_other_standby_follows()
     {
         await using var instance = await StartReadyAsync();

@@ -15,7 +15,8 @@ internal sealed class RoutedInstance : IAsyncDisposable
     private readonly PostgresStoreOptions _options;
 
     /// <param name="listed">How many of the hosts its URL names.</param>
-    public RoutedInstance(ThreeHosts hosts, int listed = 3, bool readsStandbys = true)
+    /// <param name="readsStandbys">With null, the instance waits for the word of a Patroni, which nobody asks here.</param>
+    public RoutedInstance(ThreeHosts hosts, int listed = 3, bool? readsStandbys = true)
     {
         _routes = [new(hosts[0].Port), new(hosts[1].Port), new(hosts[2].Port)];
         _options = new()
@@ -23,6 +24,7 @@ internal sealed class RoutedInstance : IAsyncDisposable
             Url = RealPostgres.UrlOf(_routes[..listed].Select(route => route.Address)),
             Timeout = Eventually.Limit,
             ReadsStandbys = readsStandbys,
+            PatroniPort = readsStandbys is null ? 8008 : 0,
         };
         Store = new(_options, TimeProvider.System, NullLogger.Instance);
     }

@@ -136,7 +136,7 @@ public sealed class SetupTests : IDisposable
     [Theory]
     [InlineData("redis.listen_port: 6390", "redis.listen_port")]
     [InlineData("redis:\n  listen_address: 127.0.0.1", "redis.listen_address")]
-    [InlineData("postgres.standby_reads: false", "postgres.standby_reads")]
+    [InlineData("postgres.patroni_port: 0", "postgres.patroni_port")]
     public void A_setting_on_which_the_other_files_rely_is_refused(string settings, string path)
     {
         _folder.Write("settings.yaml", settings);

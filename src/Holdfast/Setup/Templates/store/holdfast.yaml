@@ -24,6 +24,5 @@ listing.key_file: /run/credentials/holdfast.service/listing-key
 
 postgres.url: postgres://holdfast@{{stores:5440}}/sessions?sslmode=verify-full&sslrootcert=/etc/holdfast/ca.pem
 postgres.password_file: /run/credentials/holdfast.service/postgres-password
-postgres.standby_reads: true
 postgres.patroni_port: 8008
 postgres.etcd_metrics_port: 2381
