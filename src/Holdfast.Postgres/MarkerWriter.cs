@@ -17,11 +17,16 @@ internal sealed class MarkerWriter(HostWatch hosts, Chores chores, RestoredTable
         while (!hosts.Stopping.IsCancellationRequested)
         {
             // A row that is inserted during a restore would make the restore's COPY fail.
-            if (hosts.PrimaryAnswer is { IsReadOnly: false, Markers: { } markers })
+            if (hosts.PrimaryAnswer is { IsReadOnly: false, Markers: { } markers, Timeline: { } timeline })
             {
                 if (markers.StampXid is null || markers.IsStampCopied)
                 {
                     await WriteAsync(markers.WriteStamp).ConfigureAwait(false);
+                }
+
+                if (timeline != HostAnswer.NoTimeline && markers.ServedTimeline != timeline)
+                {
+                    await WriteAsync(() => markers.WriteTimeline(timeline)).ConfigureAwait(false);
                 }
 
                 if (hosts.Clock is { PrimaryAheadMs: not 0, IsConfirmed: true })

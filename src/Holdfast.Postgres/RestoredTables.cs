@@ -50,7 +50,7 @@ internal sealed class RestoredTables(HostWatch hosts, TimeProvider time)
         }
 
         long atMs = Math.Max(hosts.NowMs, hosts.LastLogout?.WrittenAt.ToUnixTimeMilliseconds() ?? 0) + 1;
-        List<NpgsqlBatchCommand> statements = [.. tables.WriteAcceptance(atMs)];
+        List<NpgsqlBatchCommand> statements = [.. tables.WriteAcceptance(atMs, answer.Timeline!.Value)];
         if (endsSessions)
         {
             statements.Add(Statement($"DELETE FROM holdfast_entries WHERE get_byte(key, 0) <> {DatabaseCode.Own}"));

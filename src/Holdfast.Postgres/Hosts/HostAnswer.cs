@@ -35,6 +35,9 @@ internal sealed record HostAnswer(long? Timeline, DateTimeOffset StartedAt, Repl
     /// <summary>Null on a standby, with a <see cref="ReceiptProblem"/>, and while the tables are not complete.</summary>
     public Markers? Markers { get; init; }
 
+    /// <summary>How a primary has come to a timeline that no instance has served yet.</summary>
+    public Recovery Recovery { get; init; }
+
     /// <summary>True if the table of entries is there, and no restore is still filling it.</summary>
     public bool HasTables { get; init; }
 

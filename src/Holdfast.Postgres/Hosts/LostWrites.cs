@@ -28,7 +28,7 @@ internal sealed class LostWrites(ILogger logger)
         }
 
         string warning =
-            $"PostgreSQL has lost writes up to {sought.WrittenAt.UtcDateTime:u}, by a failover, a crash or a restore. Sessions that were "
+            $"PostgreSQL has lost writes up to {sought.WrittenAt.UtcDateTime:u}, by a failover or a crash. Sessions that were "
             + "logged out before then may be back. To end all sessions, run 'holdfast sessions end-all'.";
         _loss = (now, warning);
         logger.WritesLost(warning);

@@ -22,6 +22,13 @@ internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = 
 
     private const string ClusterSql = "SELECT system_identifier FROM pg_control_system()";
 
+    private const string RecoverySql = """
+        SELECT pg_last_wal_receive_lsn() IS NOT NULL, concat(
+          current_setting('recovery_target', true), current_setting('recovery_target_time', true),
+          current_setting('recovery_target_lsn', true), current_setting('recovery_target_xid', true),
+          current_setting('recovery_target_name', true)) <> ''
+        """;
+
     private const string CommitsWaitSql =
         "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query_start < now() - interval '1 second')";
 
@@ -143,12 +150,17 @@ internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = 
             (bool holds, Receipt? recent) = await RunAsync(connection, question, ReadReceipts).ConfigureAwait(false);
             Receipt? newest = await FindNewestAsync(connection, recent, nowMs).ConfigureAwait(false);
             Markers? markers = await RunAsync(connection, Markers.Ask(), Markers.Read).ConfigureAwait(false);
+            bool isUnserved = markers is not null && (markers.ServedTimeline ?? HostAnswer.NoTimeline) < answer.Timeline;
+            Recovery recovery = isUnserved
+                ? await AskAsync(connection, RecoverySql, ReadRecovery).ConfigureAwait(false)
+                : Recovery.Unknown;
             return (
                 answer with
                 {
                     HasTables = markers is not null,
                     Holds = holds ? lastLogout : null,
                     Markers = markers,
+                    Recovery = recovery,
                 },
                 newest
             );
@@ -184,6 +196,14 @@ internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = 
     private static Receipt? ReadReceipt(NpgsqlDataReader row, int column) =>
         row.IsDBNull(column) ? null : new(row.GetInt64(column), row.GetInt64(column + 1), row.GetDateTime(column + 2));
 
+    private static Recovery ReadRecovery(NpgsqlDataReader row) =>
+        (row.GetBoolean(0), row.GetBoolean(1)) switch
+        {
+            (true, _) => Recovery.Streamed,
+            (_, true) => Recovery.ToTarget,
+            _ => Recovery.FromFiles,
+        };
+
     private static bool EndsConnection(PostgresException error) => error.InvariantSeverity != "ERROR";
 
     /// <summary>A cancelled statement, a lock or a lack of memory says nothing about the next attempt.</summary>
@@ -191,7 +211,8 @@ internal sealed class Probe(Func<bool>? readsStandbys = null, bool hasPatroni = 
         error.SqlState[..2] is "40" or "53" or "57" || error.SqlState == PostgresErrorCodes.LockNotAvailable;
 
     /// <summary>The election needs these answers, unless the server never gives them.</summary>
-    private static bool DecidesRole(string sql) => sql is TimelineSql or ClusterSql or StreamSql or StandbyTimelines.NewestSql;
+    private static bool DecidesRole(string sql) =>
+        sql is TimelineSql or ClusterSql or RecoverySql or StreamSql or StandbyTimelines.NewestSql;
 
     private void NoteServer(HostAnswer server)
     {

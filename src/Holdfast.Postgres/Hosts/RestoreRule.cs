@@ -14,6 +14,7 @@ internal static class RestoreRule
         answer.Markers! switch
         {
             { IsDoubted: true } => true,
+            _ when IsRestoreOfFiles(answer, trusted, hasLastLogout) => true,
             var tables when trusted is null => tables.IsStampCopied,
             _ when HasNewEntries(answer, trusted) => true,
             { IsStampCopied: false } => false,
@@ -29,6 +30,16 @@ internal static class RestoreRule
         IsSameCluster(answer, trusted)
         && answer.Markers!.ShowNewEntriesSince(trusted.Markers!)
         && (answer.Markers.AcceptedAtMs ?? 0) <= (trusted.Markers!.StoredAcceptanceMs ?? 0);
+
+    /// <summary>True if a restore of the server's files, and no failover, has begun a timeline that no instance has served yet.</summary>
+    /// <remarks>
+    /// An instance that starts knows no logout to look for, so it needs the recovery target as evidence. That setting can stay for years,
+    /// and so counts only on a new timeline.
+    /// </remarks>
+    private static bool IsRestoreOfFiles(HostAnswer answer, HostAnswer? trusted, bool hasLastLogout) =>
+        trusted is null
+            ? answer.Recovery == Recovery.ToTarget && answer.Markers!.ServedTimeline < answer.Timeline
+            : answer.Recovery is Recovery.ToTarget or Recovery.FromFiles && answer.Replaces(trusted) && !hasLastLogout;
 
     private static bool IsSameCluster(HostAnswer one, HostAnswer other) =>
         one.StartedAt == other.StartedAt || (one.Cluster is { } id && id == other.Cluster);

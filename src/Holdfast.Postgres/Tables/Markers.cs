@@ -13,6 +13,7 @@ namespace Holdfast.Postgres.Tables;
 /// </item>
 /// <item>The doubt says that an instance has found logouts missing, although the stamp does not show that.</item>
 /// <item>The acceptance holds the time at which an operator has last chosen to go on with restored tables.</item>
+/// <item>The timeline is the one on which an instance has last served the tables. A restore to a point in time begins a later one.</item>
 /// <item>The clock note exists while an instance outvotes the primary's clock, and lets the others join its time.</item>
 /// </list>
 /// </remarks>
@@ -35,7 +36,8 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
           EXISTS (SELECT FROM holdfast_receipts WHERE writer = $2),
           (SELECT batch FROM holdfast_receipts WHERE writer = $3),
           (SELECT batch FROM holdfast_receipts WHERE writer = $4
-            AND clock_timestamp() - batch * interval '1 ms' - written_at BETWEEN interval '-1 s' AND interval '2 min')
+            AND clock_timestamp() - batch * interval '1 ms' - written_at BETWEEN interval '-1 s' AND interval '2 min'),
+          (SELECT batch FROM holdfast_receipts WHERE writer = $5)
         FROM pg_class entries LEFT JOIN (SELECT xmin::text::bigint AS xid, batch FROM holdfast_receipts WHERE writer = $1) stamp ON true
         WHERE entries.oid = to_regclass('holdfast_entries')
           AND to_regclass('holdfast_entries_pkey') IS NOT NULL AND to_regclass('holdfast_receipts_pkey') IS NOT NULL
@@ -50,6 +52,12 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
           SELECT $1, (to_regclass('holdfast_entries')::oid::bigint << 32) | (txid_current() & 4294967295), '{}', {{ForEver}}
           WHERE {{EntriesFileSql}} = $2
           ON CONFLICT (writer) DO UPDATE SET batch = excluded.batch WHERE stamp.xmin::text::bigint = $3
+        """;
+
+    /// <summary>Writes nothing if the table has changed since the instance has judged it.</summary>
+    private const string TimelineSql = $$"""
+        INSERT INTO holdfast_receipts SELECT $1, $3, '{}', {{ForEver}} WHERE {{EntriesFileSql}} = $2
+          ON CONFLICT (writer) DO UPDATE SET batch = excluded.batch
         """;
 
     /// <summary>A doubt that comes late must not take back the acceptance that has answered it.</summary>
@@ -75,6 +83,7 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
     private static readonly long s_stamp = Receipt.HarmlessWriter(2);
     private static readonly long s_doubt = Receipt.HarmlessWriter(3);
     private static readonly long s_acceptance = Receipt.HarmlessWriter(4);
+    private static readonly long s_timeline = Receipt.HarmlessWriter(5);
 
     /// <summary>True if PostgreSQL knows how many rows the entries have. TRUNCATE makes it forget that.</summary>
     public bool IsCounted { get; init; }
@@ -101,8 +110,11 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
     /// <summary>What the row of the acceptance says; null without that row.</summary>
     public long? StoredAcceptanceMs { get; init; }
 
+    /// <summary>The timeline on which an instance has last served these tables; null if none has noted it.</summary>
+    public long? ServedTimeline { get; init; }
+
     public static NpgsqlBatchCommand Ask() =>
-        Statement(ReadSql, Value(s_stamp), Value(s_doubt), Value(s_acceptance), Value(s_note));
+        Statement(ReadSql, Value(s_stamp), Value(s_doubt), Value(s_acceptance), Value(s_note), Value(s_timeline));
 
     /// <summary>Returns null if the tables are not complete.</summary>
     public static Markers? Read(NpgsqlDataReader row) =>
@@ -117,6 +129,7 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
                 IsDoubted = row.GetBoolean(7),
                 StoredAcceptanceMs = row.GetFieldValue<long?>(8),
                 PrimaryAheadMs = row.GetFieldValue<long?>(9),
+                ServedTimeline = row.GetFieldValue<long?>(10),
             }
             : null;
 
@@ -126,15 +139,19 @@ internal sealed record Markers(long EntriesTable, long EntriesFile)
 
     public NpgsqlBatchCommand WriteStamp() => Statement(StampSql, Value(s_stamp), Value(EntriesFile), Value(StampXid ?? -1));
 
+    public NpgsqlBatchCommand WriteTimeline(long timeline) =>
+        Statement(TimelineSql, Value(s_timeline), Value(EntriesFile), Value(timeline));
+
     public NpgsqlBatchCommand[] WriteDoubt() =>
         [Statement(LockSql), Statement(DoubtSql, Value(s_doubt), Value(s_acceptance), Value(StoredAcceptanceMs ?? 0))];
 
-    public NpgsqlBatchCommand[] WriteAcceptance(long atMs) =>
+    public NpgsqlBatchCommand[] WriteAcceptance(long atMs, long timeline) =>
         [
             Statement(LockSql),
             Statement("DELETE FROM holdfast_receipts WHERE writer IN ($1, $2)", Value(s_doubt), Value(s_stamp)),
             Statement(AcceptSql, Value(s_acceptance), Value(atMs)),
             WriteStamp(),
+            WriteTimeline(timeline),
         ];
 
     /// <summary>True if the table of entries was created again or truncated. Both markers must be of one cluster.</summary>

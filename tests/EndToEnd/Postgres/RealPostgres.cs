@@ -142,6 +142,27 @@ internal sealed class RealPostgres : IAsyncDisposable
         return standby;
     }
 
+    /// <summary>Returns a base backup of this server, which has not been started.</summary>
+    public async Task<RealPostgres> BackUpAsync()
+    {
+        RealPostgres backup = new(_programs);
+        await backup.RunAsync("pg_basebackup", "-D", backup.Data, "-d", ConnectionFor("backup"), "-N", "-c", "fast");
+        return backup;
+    }
+
+    /// <summary>Starts a base backup as a restore from an empty archive, and waits until it has begun its new timeline.</summary>
+    /// <param name="target">A setting that says where the recovery stops; empty for the end of the WAL.</param>
+    public async Task RecoverAsync(string target)
+    {
+        await File.WriteAllTextAsync(Path.Combine(Data, "recovery.signal"), "");
+        await File.AppendAllLinesAsync(
+            Path.Combine(Data, "postgresql.auto.conf"),
+            ["restore_command = 'false'", "recovery_target_action = promote", target]
+        );
+        await StartAsync();
+        await WaitUntilAsync("SELECT NOT pg_is_in_recovery()");
+    }
+
     /// <summary>Returns a new cluster with what pg_dump finds here now.</summary>
     public async Task<RealPostgres> CopyByDumpAsync()
     {

@@ -53,6 +53,39 @@ public sealed class RestoreRuleTests
         Assert.True(Judge(s_truncated with { StoredAcceptanceMs = 5, IsStampCopied = true }));
     }
 
+    [Theory]
+    [InlineData(nameof(Recovery.ToTarget), false, true)]
+    [InlineData(nameof(Recovery.FromFiles), false, true)]
+    [InlineData(nameof(Recovery.ToTarget), true, false)]
+    [InlineData(nameof(Recovery.FromFiles), true, false)]
+    [InlineData(nameof(Recovery.Streamed), false, false)]
+    [InlineData(nameof(Recovery.Unknown), false, false)]
+    public void A_new_timeline_needs_the_last_logout_unless_a_failover_may_have_begun_it(
+        string recovery,
+        bool hasLastLogout,
+        bool isRestore
+    ) => Assert.Equal(isRestore, RestoreRule.MayBeRestored(OnTimeline2(recovery, served: 1), Server(1, s_tables), hasLastLogout));
+
+    [Theory]
+    [InlineData(nameof(Recovery.ToTarget), 1L, true)]
+    [InlineData(nameof(Recovery.ToTarget), 2L, false)]
+    [InlineData(nameof(Recovery.ToTarget), null, false)]
+    [InlineData(nameof(Recovery.FromFiles), 1L, false)]
+    [InlineData(nameof(Recovery.Streamed), 1L, false)]
+    public void An_instance_that_starts_refuses_a_recovery_target_on_a_timeline_that_nobody_has_served(
+        string recovery,
+        long? served,
+        bool isRestore
+    ) => Assert.Equal(isRestore, RestoreRule.MayBeRestored(OnTimeline2(recovery, served), trusted: null, hasLastLogout: true));
+
+    private static HostAnswer OnTimeline2(string recovery, long? served) =>
+        Server(1, s_tables with { ServedTimeline = served }) with
+        {
+            Timeline = 2,
+            StartedAt = DateTimeOffset.UnixEpoch.AddYears(1),
+            Recovery = Enum.Parse<Recovery>(recovery),
+        };
+
     private static bool Judge(Markers tables) =>
         RestoreRule.MayBeRestored(Server(1, tables), Server(1, s_tables), hasLastLogout: true);
 
