@@ -30,8 +30,8 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
     public bool IsOnlyWarning { get; init; }
 
     /// <summary>
-    /// What a single such refusal says about an application that also stores keys, as the predicate of a sentence. Null if only a series
-    /// of refusals counts.
+    /// The damage that even one such refusal does to an application that stores keys. The status prints it after "The application at
+    /// ADDRESS", as in "has failed to find its keys". Null if the status should report only refusals that keep coming.
     /// </summary>
     public string? Harm { get; init; }
 

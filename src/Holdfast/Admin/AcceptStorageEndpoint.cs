@@ -28,7 +28,10 @@ internal static partial class AcceptStorageEndpoint
         {
             if (await restored!.AcceptAsync(endsSessions: false) is { } problem)
             {
-                await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed($"The storage was not accepted: {problem}."));
+                await AdminHttp.RefuseAsync(
+                    context,
+                    SessionsEndpoints.StorageFailed($"The storage was not accepted: {problem}.")
+                );
                 return;
             }
 
@@ -38,7 +41,11 @@ internal static partial class AcceptStorageEndpoint
         try
         {
             var identity = await StorageIdentity.AcceptAsync(store, CancellationToken.None);
-            await AdminHttp.AnswerAsync(context, new AcceptedStorage(identity.Id, wasRestored), AdminJson.Default.AcceptedStorage);
+            await AdminHttp.AnswerAsync(
+                context,
+                new AcceptedStorage(identity.Id, wasRestored),
+                AdminJson.Default.AcceptedStorage
+            );
         }
         catch (StoreFailedException failure)
         {

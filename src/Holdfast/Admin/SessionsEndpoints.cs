@@ -92,7 +92,8 @@ internal static partial class SessionsEndpoints
         );
     }
 
-    /// <summary>A restored storage takes no flush before an operator has accepted it, and must serve none of its sessions in between.</summary>
+    /// <summary>If the instances refuse the storage as a restored one, deletes its sessions and accepts it in one transaction.</summary>
+    /// <remarks>A flush would fail on a refused storage. Accepting the storage first would serve its sessions until the flush ends.</remarks>
     private static async Task<AdminError?> EmptyRestoredAsync(IRestoredStorage? restored, EndAllRequest request)
     {
         if (restored is not { AwaitsChoice: true })

@@ -12,29 +12,24 @@ internal static class AcceptStorageCommand
         + "and logouts that it lacks are undone.";
 
     public static Command Create(Terminal terminal) =>
-        AdminListener.Attach(
-            terminal,
-            new("accept-storage", Description),
-            changes: true,
-            async (listener, _, cancellation) =>
+        AdminListener.Attach(terminal, new("accept-storage", Description), changes: true, async (listener, _, cancellation) =>
+        {
+            var accepted = await AdminClient.AskAsync(
+                listener,
+                HttpMethod.Post,
+                AcceptStorageEndpoint.Path,
+                null,
+                AdminJson.Default.AcceptedStorage,
+                cancellation
+            );
+            if (accepted.WasRestored)
             {
-                var accepted = await AdminClient.AskAsync(
-                    listener,
-                    HttpMethod.Post,
-                    AcceptStorageEndpoint.Path,
-                    null,
-                    AdminJson.Default.AcceptedStorage,
-                    cancellation
+                terminal.Output.WriteLine(
+                    "All instances now serve the restored sessions, including those that were logged out since the backup."
                 );
-                if (accepted.WasRestored)
-                {
-                    terminal.Output.WriteLine(
-                        "All instances now serve the restored sessions, including those that were logged out since the backup."
-                    );
-                }
-
-                terminal.Output.WriteLine("All proxies now use this storage. So does a stopped proxy that starts within a day.");
-                return ExitCode.Success;
             }
-        );
+
+            terminal.Output.WriteLine("All proxies now use this storage. So does a stopped proxy that starts within a day.");
+            return ExitCode.Success;
+        });
 }
