@@ -32,6 +32,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     private readonly StoreMetrics _metrics;
     private readonly Chores _chores;
     private readonly StandbyCounter _standbys;
+    private readonly ReceivedWal _receivedWal;
     private readonly StandbyReads? _standbyReads;
     private readonly Opening _opening;
     private readonly WriteHealth _writeHealth;
@@ -82,7 +83,8 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
             hasPatroni: options.PatroniPort != 0
         );
         Restored = new RestoredTables(Hosts, time);
-        StandbyWait = new StandbyWait(Hosts, options.Timeout / 5, time); // leaves an attempt the time for its commit
+        _receivedWal = new ReceivedWal(Hosts, servers, options.Timeout, time);
+        StandbyWait = new StandbyWait(Hosts, _receivedWal, options.Timeout / 5, time); // leaves an attempt the time for its commit
         StoreMetrics metrics = _metrics = new(meters, Hosts, StandbyWait);
         TimeSpan chorePatience = options.Timeout > s_chorePatience ? options.Timeout : s_chorePatience;
         _chores = new Chores(new PrimaryLink(Hosts, metrics, time), Hosts, chorePatience);
@@ -298,6 +300,7 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
         await Hosts.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(draining, _background, _standbyReads?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         await _chores.DisposeAsync().ConfigureAwait(false);
+        _receivedWal.Dispose();
         _metrics.Dispose();
     }
 

@@ -25,7 +25,7 @@ internal static class PrimaryStatus
         {
             Hosts = [.. hosts.Select(host => ViewOf(host, copies, watchedSince))],
             WriteProblem = storage.CanRead ? storage.Reason : null,
-            Copies = copies is null ? null : DescribeLoss(copies, waitsForStandby),
+            Copies = copies is null ? null : DescribeLoss(copies, waitsForStandby, listsStandbys: hosts.Count > 1),
             Warnings = [.. FindWarnings(hosts, copies, refusal)],
         };
         return storage.IsHealthy && hosts.FirstOrDefault(host => !host.IsInOrder) is { } sick
@@ -41,7 +41,7 @@ internal static class PrimaryStatus
         $"synchronous_standby_names lets {string.Join(", ", copies.OtherCandidates)} confirm commits. A logical subscriber or a backup "
         + "tool cannot replace the primary, so a failover can undo logouts. List only the standbys there, by name.";
 
-    private static string DescribeLoss(Replication copies, bool waitsForStandby)
+    private static string DescribeLoss(Replication copies, bool waitsForStandby, bool listsStandbys)
     {
         const string Loss = "Losing the primary now would";
         if (copies.LacksStandby)
@@ -69,9 +69,10 @@ internal static class PrimaryStatus
             return $"{Loss} lose all sessions, unless its disk survives: no standby is connected.";
         }
 
-        var cause = copies.Candidates is null
-            ? "Holdfast cannot wait for a standby, because its user lacks the role pg_read_all_stats"
-            : "no standby keeps up with the primary";
+        var cause =
+            copies.Candidates is null && !listsStandbys
+                ? "Holdfast cannot wait for a standby, because its user lacks the role pg_read_all_stats"
+                : "no standby keeps up with the primary";
         return $"{Loss} lose the newest sessions and undo the newest logouts: {cause}.";
     }
 

@@ -11,8 +11,9 @@ namespace Holdfast.Postgres.Requests;
 /// The wait is part of the writer's attempt. So if the primary fails meanwhile, the writer sends its batch again to the next one.
 /// The operator has chosen a primary that goes on without its standbys. So after one wait in vain, no commit waits until a standby keeps up again.
 /// </remarks>
+/// <param name="received">Asked if the primary hides the positions of its standbys.</param>
 /// <param name="limit">How long a commit waits.</param>
-internal sealed class StandbyWait(HostWatch hosts, TimeSpan limit, TimeProvider time)
+internal sealed class StandbyWait(HostWatch hosts, ReceivedWal received, TimeSpan limit, TimeProvider time)
 {
     /// <summary>Returns the end of the primary's WAL, and how much of it the best standby has. An empty list of names allows every standby.</summary>
     private const string Sql = $"""
@@ -40,7 +41,7 @@ internal sealed class StandbyWait(HostWatch hosts, TimeSpan limit, TimeProvider 
             null or { Replication.Guaranteed: > 0 } => null,
             var primary when Applies(primary) => HasGivenUp(primary) ? "no standby keeps up with the primary" : null,
             _ when hosts.Read().Count == 1 => null,
-            { Replication.Candidates: null } => "Holdfast's user lacks the role pg_read_all_stats to see the standbys",
+            { Replication.Connected: null } => "the primary does not show its standbys",
             _ => "no standby is connected to the primary",
         };
 
@@ -102,8 +103,9 @@ internal sealed class StandbyWait(HostWatch hosts, TimeSpan limit, TimeProvider 
         }
     }
 
-    private static bool Applies(HostAnswer primary) =>
-        primary.Replication is { Guaranteed: 0, Connected: > 0, Candidates: not null };
+    private bool Applies(HostAnswer primary) =>
+        primary.Replication is { Guaranteed: 0, Connected: > 0 } copies
+        && (copies.Candidates is not null || hosts.Read().Count > 1);
 
     private bool HasGivenUp(HostAnswer primary) => _unconfirmed?.StartedAt == primary.StartedAt;
 
@@ -120,6 +122,9 @@ internal sealed class StandbyWait(HostWatch hosts, TimeSpan limit, TimeProvider 
         await using NpgsqlDataReader row = await question.ExecuteReaderAsync().ConfigureAwait(false);
         await row.ReadAsync().ConfigureAwait(false);
         Primary.Confirm(row.GetDateTime(0), primary.Answer.StartedAt);
-        return (row.GetInt64(1), row.GetFieldValue<long?>(2));
+        long? copied = primary.Answer.Replication.Candidates is null
+            ? await received.AskAsync(primary.Answer).ConfigureAwait(false)
+            : row.GetFieldValue<long?>(2);
+        return (row.GetInt64(1), copied);
     }
 }

@@ -26,9 +26,12 @@ public sealed class AsynchronousStandbyTests : IAsyncLifetime
         await _primary.DisposeAsync();
     }
 
-    [Fact]
-    public async Task A_logout_that_the_standby_lacks_is_confirmed_only_by_the_next_primary()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_logout_that_the_standby_lacks_is_confirmed_only_by_the_next_primary(bool seesStatistics)
     {
+        await (seesStatistics ? Task.CompletedTask : HideStatisticsAsync());
         await using var store = await Stores.OpenAsync(Url);
         await store.Commit(Put(Key("alice"), "in"), Put(Key("bob"), "in", store.NowMs + 3_600_000));
         var sender = await _primary.AskAsync("SELECT pid FROM pg_stat_replication");
@@ -46,10 +49,15 @@ public sealed class AsynchronousStandbyTests : IAsyncLifetime
         Assert.Equal((null, "in"), (await store.Text(Key("alice")), await store.Text(Key("bob"))));
     }
 
-    [Fact]
-    public async Task A_silent_standby_stops_no_write_and_the_status_is_degraded_until_it_keeps_up()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_silent_standby_stops_no_write_and_the_status_is_degraded_until_it_keeps_up(bool seesStatistics)
     {
-        await using var holdfast = await HoldfastProcess.StartOnPostgresAsync(RealPostgres.UrlOf(_primary.Address));
+        await (seesStatistics ? Task.CompletedTask : HideStatisticsAsync());
+        await using var holdfast = await HoldfastProcess.StartOnPostgresAsync(
+            seesStatistics ? RealPostgres.UrlOf(_primary.Address) : Url
+        );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await UntilStatusAsync("HEALTHY", "renewals");
 
@@ -69,4 +77,6 @@ public sealed class AsynchronousStandbyTests : IAsyncLifetime
                 words[0]
             );
     }
+
+    private Task<string?> HideStatisticsAsync() => _primary.AskAsync("REVOKE pg_read_all_stats FROM holdfast");
 }
