@@ -6,8 +6,8 @@ namespace Holdfast.Postgres.Requests;
 
 /// <summary>Asks the standbys in the URL how much WAL they have on disk. Thread-safe.</summary>
 /// <remarks>
-/// The primary tells that only to a user with the role <c>pg_read_all_stats</c>, whereas a standby tells it to every user. Each standby
-/// has at most one open question, which all callers share. So a silent standby delays no caller for long.
+/// The primary shows these positions only to the role <c>pg_read_all_stats</c>. A standby shows its own position to every user.
+/// Each standby has at most one open question, which all callers share. So a silent standby delays no caller for long.
 /// </remarks>
 /// <param name="servers">One for each host.</param>
 /// <param name="timeout">How long a standby may take for its answer.</param>
