@@ -97,6 +97,6 @@ groups:
         for: 3h
         labels: { severity: ticket }
         annotations:
-          summary: 'Deletes of {{ $labels.job }} have reached only the local data centre for 3 hours: run a repair in the other one before it serves'
+          summary: 'Deletes of {{ $labels.job }} have reached only the local data centre for 3 hours: reconnect the other one, and repair it'
           dashboard: https://grafana.example/d/holdfast-coordinators
           runbook_url: https://holdfast.example/docs/fix/cassandra.md#deleteslocalonly
