@@ -48,7 +48,7 @@ public sealed class RefusedFolderTests(FilledFolder filled) : IClassFixture<Fill
 
     [Fact]
     public Task A_newer_format() => RefusesAsync(
-        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 8\n"), Path.Combine(Data, "FORMAT"), "format 8");
+        () => File.WriteAllText(Path.Combine(Data, "FORMAT"), "holdfast embedded store, format 10\n"), Path.Combine(Data, "FORMAT"), "format 10");
 
     [Fact]
     public Task A_flipped_byte_in_the_log() => RefusesAsync(

@@ -67,7 +67,7 @@ public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposa
         }
 
         await ExpectAsync(start(["backup", "third", "--port", port]), 1, "no Holdfast answers");
-        await ExpectAsync(start(["restore", "second", "--data", "restored"]), 0, "restored");
+        await ExpectAsync(start(["restore", "second", "--data", "restored", "--old-data", Data]), 0, "restored");
         await using var restored = start([.. s_serve, "--data", "restored"]);
         Assert.Equal("hello", await _http.GetStringAsync(await SessionAsync(restored)));
 

@@ -71,7 +71,8 @@ public sealed class OtlpTests
 
         // A coordinator that refused: its span says why, and beside it the same request went to others, told apart by their number.
         OtlpSpan failed = attempts.First(span => span.Attributes.ContainsKey("error.type"));
-        OtlpSpan[] tries = [.. attempts.Where(span => span.ParentId == failed.ParentId)];
+        const string Level = "cassandra.consistency.level"; // a new instance repeats a read in all data centres, as a statement of its own
+        OtlpSpan[] tries = [.. attempts.Where(span => span.ParentId == failed.ParentId && span.Attributes[Level] == failed.Attributes[Level])];
         Assert.Equal("overloaded", failed.Attributes["error.type"]);
         Assert.Contains(tries, span => span.Attributes["holdfast.attempt"] == "1");
         Assert.Distinct(tries.Select(span => span.Attributes["holdfast.attempt"]));

@@ -157,7 +157,7 @@ public sealed class OverlapTests
             await saving;
             await AskForAllAsync(redis, "GET s# -> v, HGET atomic# f -> v", users: 8);
             var logouts = await redis.PipelineAsync([.. Enumerable.Range(0, 8).Select(user => $"DEL s{user} atomic{user}")]);
-            Assert.All(logouts, reply => Assert.Matches("^:[12]$", reply)); // a repeated DEL finds the atomic key gone
+            Assert.All(logouts, reply => Assert.Matches("^:[012]$", reply)); // a repeated DEL finds one or both keys gone
             await suffering;
             await site.PassAsync(3);
 

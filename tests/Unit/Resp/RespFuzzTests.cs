@@ -18,6 +18,7 @@ public sealed class RespFuzzTests
         for (var round = 0; round < TestRun.Count(300, whenLong: 1_000, whenSoak: 20_000); round++)
         {
             var commands = Enumerable.Range(0, 3).Select(_ => DrawWords(MaxArgumentBytes)).ToList();
+            commands.RemoveAll(words => words[0] is ['m' or 'M', _]); // the reader refuses Memcached's commands, such as mn
             var bytes = string.Concat(commands.Select(Encode));
             for (var split = 0; split < bytes.Length; split++)
             {
