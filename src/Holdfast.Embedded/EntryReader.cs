@@ -158,9 +158,15 @@ internal sealed class EntryReader(
     }
 
     /// <summary>Call this for each live entry that a read finds. Returns true if the entry will get a name or a secret.</summary>
-    public bool NoteRead(EntryKey key, SessionKey id, ReadOnlySpan<byte> entry, in EntryState state) =>
+    public bool NoteRead(
+        EntryKey key,
+        SessionKey id,
+        ReadOnlySpan<byte> entry,
+        in EntryState state,
+        ReadOnlyMemory<byte>? value = null
+    ) =>
         (Ids is not null && Ids.NoteRead(id, key.Stored[^EntrySeal.NameBytes..], entry[state.Header.SealedId]))
-        | key.NoteRead(id, state.Header, EntrySeal.ValueLength(entry));
+        | key.NoteRead(id, state.Header, value);
 
     /// <summary>Decrypts an entry, and offers it to the cache.</summary>
     /// <exception cref="RocksDbException">The entry is damaged.</exception>
@@ -180,7 +186,12 @@ internal sealed class EntryReader(
         EntryResult result = StoredSessionValue.ResultOf(state, value, length, isPooled, nowMs);
 
         // Such an entry stays out of the cache, so that a read from the cache need not look for its name or secret.
-        if (result.Status == StoreStatus.Ok && !NoteRead(key, id, entry, state) && !isPooled && cache.IsReadAgain(id))
+        if (
+            result.Status == StoreStatus.Ok
+            && !NoteRead(key, id, entry, state, value.AsMemory(0, length))
+            && !isPooled
+            && cache.IsReadAgain(id)
+        )
         {
             cache.ShardOf(id).AddIfUnchanged(new CacheEntry(new SessionKey(id.Utf8.ToArray()), value, state), cacheVersion);
         }

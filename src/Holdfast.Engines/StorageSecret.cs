@@ -4,7 +4,7 @@ using Holdfast.Systems;
 
 namespace Holdfast.Engines;
 
-/// <summary>The content of <c>storage.secret_file</c>: a secret on each line, with the one for new values first.</summary>
+/// <summary>The content of <c>storage.secret_file</c>: a secret on each line, with the one for new values first. A comment begins with #.</summary>
 /// <remarks>Sessions need none of them. So a file that cannot be used never stops a start, and only has a <paramref name="Problem"/>.</remarks>
 /// <param name="Problem">A clause without a part of the file's text; null if there is none.</param>
 internal sealed record StorageSecret(IReadOnlyList<string> Lines, string? Problem = null)
@@ -29,7 +29,9 @@ internal sealed record StorageSecret(IReadOnlyList<string> Lines, string? Proble
                 return new([], $"{path} must be a text of at most 16 KiB, as 'openssl rand -hex 32' prints it");
             }
 
-            var lines = file.Text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            var lines = Array.FindAll(file.Text.Split('\n', StringSplitOptions.TrimEntries), line =>
+                line is not ([] or ['#', ..])
+            );
             string[] secrets = [.. lines.Where(line => line.Length >= LeastLength)];
             var system = Platform.Current;
             return new(

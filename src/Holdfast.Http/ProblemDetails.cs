@@ -51,7 +51,7 @@ internal sealed class ProblemDetails(int status, string name, string title, stri
 
     /// <summary>A load balancer retries a 503 on another instance, whose version may be able to read the entry.</summary>
     public static ProblemDetails Damaged { get; } = new(
-        503, "storage_unavailable", "Storage unavailable", "A stored entry is damaged or from a later version, see the log of Holdfast");
+        503, "storage_unavailable", "Storage unavailable", "A stored entry is damaged or from a later version, or needs a missing secret, see the log of Holdfast");
 
     public static ProblemDetails Unavailable { get; } = new(
         503, "storage_unavailable", "Storage unavailable", "The storage cannot serve right now, try again");

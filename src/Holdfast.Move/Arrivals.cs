@@ -1,4 +1,3 @@
-using Holdfast.Frameworks;
 using Holdfast.Move.Old;
 using Holdfast.Sessions;
 
@@ -110,19 +109,8 @@ internal sealed partial class Arrivals(MoveState move, OldStore old, IEntryStore
 
     public Task<bool> IsClosedAsync(int database) => ExistsAsync(_marks.OfDatabase(database));
 
-    /// <summary>The operator can have named further sessions. So other values than lists get their secret only at their next use.</summary>
-    private static Change PutOf(SessionKey key, OldEntry entry)
-    {
-        var value = ValueView.Of(entry.Content!.Kind, entry.Content.Bytes);
-        return new(ChangeKind.Put, key, Condition.Absent)
-        {
-            EntryKind = entry.Content.Kind,
-            Value = new(entry.Content.Bytes),
-            EndsAtMs = entry.EndsAtMs,
-            IsSession = SessionRecognizer.Default.Recognize(key, value) is not null,
-            NeedsSecret = value.IsCounterOrList,
-        };
-    }
+    private Change PutOf(SessionKey key, OldEntry entry) =>
+        intake.PutOf(key, entry.Content!.Kind, entry.Content.Bytes, entry.EndsAtMs);
 
     private async ValueTask SettleAsync(SessionKey key)
     {

@@ -19,19 +19,18 @@ internal sealed class CollectionImport(OldStore old, Intake intake, PageCalls ca
 
     public async Task<List<Change>> ReadItemsAsync(SessionKey key, OldEntry entry)
     {
-        Change put = new(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = entry.EndsAtMs };
         if (
             intake.WhyNoNewPages() is not null
             && entry.Bytes <= 2L * intake.MostValueBytes
             && await ReadWholeAsync(key) is { } whole
         )
         {
-            return [put with { EntryKind = whole.Kind, Value = new(whole.Bytes) }];
+            return [intake.PutOf(key, whole.Kind, whole.Bytes, entry.EndsAtMs)];
         }
 
         intake.DemandPages();
         var paged = await BuildAsync(key, new(old, key, entry, needsFence: true));
-        return [put with { EntryKind = paged.Kind, Value = new(paged.Root) }, .. paged.Changes];
+        return [intake.PutOf(key, paged.Kind, paged.Root, entry.EndsAtMs), .. paged.Changes];
     }
 
     /// <summary>Copies pages as they are. Only the root's key can open them.</summary>

@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Frameworks;
 using Holdfast.Move.Old;
 using Holdfast.Pages;
 using Holdfast.Peers;
@@ -30,6 +31,9 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
             MostCollectionBytes = redis.PageBytes > 0 ? new RedisOptions().MaxCollectionBytes : redis.MaxValueBytes,
         };
 
+    /// <summary>Has the sessions that the operator has named.</summary>
+    public SessionRecognizer Recognizer { get; init; } = SessionRecognizer.Default;
+
     /// <summary>Null for a store that keeps each collection in one entry.</summary>
     public PageLimits? Pages { get; init; }
 
@@ -40,6 +44,20 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
     public Func<Limitation?> WhyNoNewPages { get; private init; } = static () => null;
 
     private RedisOptions Redis { get; init; } = null!;
+
+    /// <summary>The put that copies a value into the new store, unless that has the key already.</summary>
+    public Change PutOf(SessionKey key, EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs)
+    {
+        var value = Recognizer.MayBeSession(key) ? ValueView.Of(kind, bytes) : ValueView.Unknown;
+        return new(ChangeKind.Put, key, Condition.Absent)
+        {
+            EntryKind = kind,
+            Value = new(bytes),
+            EndsAtMs = endsAtMs,
+            IsSession = Recognizer.Recognize(key, value) is not null,
+            NeedsSecret = Recognizer.RulesOutSession(key, value),
+        };
+    }
 
     /// <summary>The same for a running instance.</summary>
     /// <param name="store">As clients see it.</param>

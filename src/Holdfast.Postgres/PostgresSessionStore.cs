@@ -218,13 +218,45 @@ public sealed partial class PostgresSessionStore : SessionStoreAdapter, IEntrySt
     public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
         RowChange[] rows = new RowChange[changes.Length];
-        long nowMs = NowMs;
+        (long nowMs, bool isChosen, bool mustWait) = (NowMs, _secrets.Choosing.IsCompleted, false);
         for (int index = 0; index < rows.Length; index++)
         {
             rows[index] = RowChange.Of(changes.Span[index], _ids, nowMs, _secrets);
+            mustWait |= !isChosen && changes.Span[index].NeedsSecret;
         }
 
-        return CommitAsync(rows, callerWaits: changes.Span is [{ CallerWaits: true }, ..], cancellationToken);
+        return mustWait
+            ? CommitWithSecretAsync(changes, rows, cancellationToken)
+            : CommitAsync(rows, callerWaits: changes.Span is [{ CallerWaits: true }, ..], cancellationToken);
+    }
+
+    /// <summary>Just after the start, the secret for new values is not chosen yet. This seals the puts again when it is.</summary>
+    private async ValueTask<WriteResult> CommitWithSecretAsync(
+        ReadOnlyMemory<Change> changes,
+        RowChange[] rows,
+        CancellationToken cancellationToken
+    )
+    {
+        await _secrets
+            .Choosing.WaitAsync(_options.Timeout, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!_secrets.Choosing.IsCompleted)
+        {
+            return WriteResult.Unavailable(
+                Hosts.FindObstacle() ?? "the other instances have not said yet which secrets they have"
+            );
+        }
+
+        for (int index = 0; index < rows.Length; index++)
+        {
+            rows[index] = changes.Span[index].NeedsSecret
+                ? RowChange.Of(changes.Span[index], _ids, NowMs, _secrets)
+                : rows[index];
+        }
+
+        return await CommitAsync(rows, callerWaits: changes.Span is [{ CallerWaits: true }, ..], cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

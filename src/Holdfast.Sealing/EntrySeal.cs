@@ -126,23 +126,23 @@ internal readonly ref struct EntrySeal
             ? SealAgain(entry, old, ids, old.SecretMark, keepsWriteId)
             : null;
 
-    /// <summary>Returns the same entry sealed with the present secret. Null if it has a secret already, or is damaged.</summary>
+    /// <summary>Returns the same entry sealed with the present secret. Null if it needs none, has it already, or is damaged.</summary>
     /// <inheritdoc cref="WithSealedId" path="/param"/>
     public byte[]? WithSecret(ReadOnlySpan<byte> entry, IdSeal? ids, bool keepsWriteId) =>
         ValueLength(entry) >= 0
         && EntryHeader.TryRead(entry, out EntryHeader old)
-        && old.SecretMark == 0
-        && Secrets?.SealingMark is > 0 and var mark
-            ? SealAgain(entry, old, ids, mark, keepsWriteId)
+        && Secrets?.IsOutdated(old.SecretMark, old.WithStampOf(entry).IsSession) is true
+            ? SealAgain(entry, old, ids, Secrets.SealingMark, keepsWriteId)
             : null;
 
-    /// <summary>Call this for each live entry that a read finds. Returns true if it will get a secret.</summary>
-    public bool NoteRead(in SessionKey key, in EntryHeader header, int valueLength) =>
-        header.SecretMark == 0
-        && valueLength > 0
-        && Secrets is { SealingMark: not 0, NoteUnsealed: { } note }
+    /// <summary>Call this for each live entry that a read finds. Returns true if it will get the present secret.</summary>
+    /// <param name="header">With its stamp.</param>
+    /// <param name="value">Null if it was not decrypted.</param>
+    public bool NoteRead(in SessionKey key, in EntryHeader header, ReadOnlyMemory<byte>? value) =>
+        Secrets is { NoteOutdated: { } note }
+        && Secrets.IsOutdated(header.SecretMark, header.IsSession)
         && Databases.DatabaseOf(key.Utf8.Span) is not null
-        && note(key, header.Kind);
+        && note(key, header.Kind, value);
 
     /// <summary>Returns no bytes if the secret of the header is missing.</summary>
     private ReadOnlySpan<byte> KeyFor(EntryHeader header, Span<byte> digest)

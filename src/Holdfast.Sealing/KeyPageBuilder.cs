@@ -13,6 +13,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int coun
     private List<SessionKey>? _ofPrevious;
     private List<UnlistedEntry>? _withoutTtl;
     private List<(uint, UnlistedEntry)>? _locked;
+    private List<(uint, SessionKey?)>? _ofOtherSecret;
     private bool _hasSession;
     private int _unlisted;
     private long _last;
@@ -41,6 +42,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int coun
             (_locked ??= []).Add((header.SecretMark, new(storedKey.ToArray(), entry[..header.Bytes].ToArray())));
         }
 
+        int listed = _keys.Count;
         if (
             isRead
             && ids is not null
@@ -63,6 +65,11 @@ internal sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int coun
             }
         }
 
+        if (isRead && secrets.IsOutdated(header.SecretMark, header.WithStampOf(entry).IsSession))
+        {
+            (_ofOtherSecret ??= []).Add((header.SecretMark, _keys.Count > listed ? _keys[^1].Key : null));
+        }
+
         return true;
     }
 
@@ -72,6 +79,7 @@ internal sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int coun
             OfPreviousSecret = _ofPrevious,
             UnlistedWithoutTtl = _withoutTtl,
             Locked = _locked,
+            OfOtherSecret = _ofOtherSecret,
             Hashes = _hashes,
             HasSession = _hasSession,
         };

@@ -60,6 +60,9 @@ public readonly record struct KeyPage(
     /// <summary>The entries whose secret this instance lacks, each with the mark of that secret; null for none.</summary>
     internal IReadOnlyList<(uint Mark, UnlistedEntry Entry)>? Locked { get; init; }
 
+    /// <summary>The marks of the entries that <see cref="ValueSecrets.IsOutdated"/>, with the keys of the listed ones; null for none.</summary>
+    internal IReadOnlyList<(uint Mark, SessionKey? Key)>? OfOtherSecret { get; init; }
+
     /// <summary>The keys that only the previous secret lists; null for none.</summary>
     internal IReadOnlyList<SessionKey>? OfPreviousSecret { get; init; }
 }

@@ -107,8 +107,8 @@ internal static class RecordFamilies
     /// <summary>The operator has emptied Kask's table.</summary>
     public static RecordFamily Truncation { get; } = Add("truncated", "TableTruncation", "1 day", Readable);
 
-    /// <summary>The marks of the secrets that values may need. A mark does not reveal its secret.</summary>
-    public static RecordFamily SecretMarks { get; } = Add("secrets", "SecretUpkeep", "for ever", Readable);
+    /// <summary>The mark of the secret that was chosen last for new values. A mark does not reveal its secret.</summary>
+    public static RecordFamily LastSecret { get; } = Add("secret", "SecretChoice", "for ever", Readable);
 
     /// <summary>The time of the last backup.</summary>
     public static RecordFamily LastBackup { get; } = Add("backup", "EmbeddedBackups", "for ever", Readable);

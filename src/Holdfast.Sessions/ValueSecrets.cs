@@ -21,8 +21,12 @@ internal sealed class ValueSecrets(IEnumerable<string> lines)
     /// <summary>The mark for new values; 0 while there is no secret that all instances have. The program sets it.</summary>
     public volatile uint SealingMark;
 
-    /// <summary>Gets each key whose value was read and has no secret. It only borrows the key, and returns true if it will add one.</summary>
-    public volatile Func<SessionKey, EntryKind, bool>? NoteUnsealed;
+    /// <summary>Completes when <see cref="SealingMark"/> has its first value. A write that needs a secret waits for that.</summary>
+    public volatile Task Choosing = Task.CompletedTask;
+
+    /// <summary>Gets each key that is read and <see cref="IsOutdated"/>, with its value if that was asked for.</summary>
+    /// <remarks>It only borrows its arguments, and returns true if the value will get the present secret.</remarks>
+    public volatile Func<SessionKey, EntryKind, ReadOnlyMemory<byte>?, bool>? NoteOutdated;
 
     private readonly (uint Mark, byte[] Key)[] _secrets = [.. lines.Select(Derive)];
 
@@ -31,6 +35,10 @@ internal sealed class ValueSecrets(IEnumerable<string> lines)
     public bool IsEmpty => _secrets.Length == 0;
 
     public bool Lacks(uint mark) => mark != 0 && KeyOf(mark) is null;
+
+    /// <summary>Whether a client's entry could get the present secret. An older entry can be a session without being marked as one.</summary>
+    public bool IsOutdated(uint mark, bool isSession) =>
+        SealingMark is > 0 and var present && mark != present && (mark == 0 ? !isSession : !Lacks(mark));
 
     /// <summary>Returns null for a secret that this instance lacks.</summary>
     public byte[]? KeyOf(uint mark)

@@ -59,6 +59,14 @@ internal sealed class SessionRecognizer(
             : null;
     }
 
+    /// <summary>True if this is certainly no session. A value that is not in memory can be one, unless its key or its type says otherwise.</summary>
+    public bool RulesOutSession(in SessionKey key, in ValueView value) =>
+        !MayBeSession(key)
+        || (
+            value is not ({ Shape: ValueShape.Unknown } or { Shape: ValueShape.Hash, Fields: null })
+            && Recognize(key, value) is null
+        );
+
     private Framework? FindCertain(ReadOnlySpan<byte> name, in ValueView value)
     {
         var byKey = FindByKey(name, value.Shape);

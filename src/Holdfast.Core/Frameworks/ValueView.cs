@@ -38,6 +38,9 @@ internal readonly record struct ValueView(ValueShape Shape, ReadOnlyMemory<byte>
             ? new(kind == EntryKind.PagedHash ? ValueShape.Hash : ValueShape.Items)
             : Of(EntryValue.Decode(kind, stored, IMemoryMeter.None));
 
+    public static ValueView OfUnread(EntryKind kind) =>
+        kind.ToPacked() is EntryKind.Bytes or EntryKind.Hash ? Unknown : new(ValueShape.Items);
+
     /// <param name="value">Null for one that was not read.</param>
     public static ValueView Of(EntryValue? value) =>
         value switch

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Holdfast.Frameworks;
 using Holdfast.Peers;
 using Holdfast.Records;
@@ -6,66 +5,76 @@ using Holdfast.Sessions;
 
 namespace Holdfast.Naming;
 
-/// <summary>Chooses the secret for new values, adds it to older values when they are read, and finds the values whose secret is lost.</summary>
-/// <remarks>
-/// A record has the mark of each secret that the storage has been used with. So only an instance that lacks one of them has to search.
-/// </remarks>
+/// <summary>Gives the present secret to older values in the background, and counts the values that have another one.</summary>
+/// <remarks>As in <see cref="NameUpkeep"/>, a read only queues its key. With listing, the search reads the values that nobody uses.</remarks>
 internal sealed class SecretUpkeep
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_round = TimeSpan.FromMinutes(1);
+    private const int ReadsAtOnce = 16;
 
-    private readonly NameQueue _unsealed = new();
+    // Each rest lasts so many times as long as the work before it.
+    private const int RestAfterPage = 4;
+    private const int RestAfterSearch = 20;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_leastRest = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_restWithoutSecret = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_restWhenComplete = TimeSpan.FromMinutes(10);
+
+    private readonly NameQueue _outdated = new();
     private readonly Capabilities _store;
     private readonly RecordStore _records;
     private readonly ValueSecrets _secrets;
+    private readonly SecretChoice _choice;
     private readonly Roster _roster;
     private readonly TimeProvider _time;
-    private long _locked;
+    private volatile SecretReport? _report;
+
+    /// <summary>The secret that was in use during the last search, unless that has found a value with an older one.</summary>
+    private volatile uint _completeMark;
 
     private SecretUpkeep(IEntryStore store, SessionRecognizer recognizer, Roster roster, TimeProvider time)
     {
         (_store, _records, _secrets) = (store.Capabilities, new(store), store.Capabilities.KeyNames!.Secrets);
-        (_roster, _time) = (roster, time);
-        _secrets.NoteUnsealed = (key, kind) =>
+        (_choice, _roster, _time) = (new(_secrets, _records, roster, time), roster, time);
+        _secrets.NoteOutdated = (key, kind, bytes) =>
         {
-            // Only a write has the value at hand to tell a session from another string or hash.
-            var isNoSession = kind.ToPacked() is not (EntryKind.Bytes or EntryKind.Hash) || !recognizer.MayBeSession(key);
-            if (isNoSession)
+            var value =
+                bytes is { } stored && recognizer.MayBeSession(key) ? ValueView.Of(kind, stored) : ValueView.OfUnread(kind);
+            var needsSecret = recognizer.RulesOutSession(key, value);
+            if (needsSecret)
             {
-                _unsealed.Add(key);
+                _outdated.Add(key);
             }
 
-            return isNoSession;
+            return needsSecret;
         };
-        FollowPeers();
     }
 
-    /// <summary>The number of values that this instance cannot read, as of its last search.</summary>
-    public long Locked => Volatile.Read(ref _locked);
+    /// <summary>Null until the first search has ended.</summary>
+    public SecretReport? Report => _report;
+
+    public bool HasSecret => !_secrets.IsEmpty;
+
+    /// <summary>Whether the file has older secrets, and a whole search has found only values with the first one.</summary>
+    public bool HasUnusedSecrets => _secrets.Marks.Count() > 1 && _completeMark == _secrets.Marks.First();
 
     /// <summary>Whether new values get a secret.</summary>
     public bool IsSealing => _secrets.SealingMark != 0;
 
-    /// <summary>Whether this instance has secrets, but shares none of them with all its peers.</summary>
-    public bool WaitsForPeers => !_secrets.IsEmpty && _roster.ReadRows() is { } rows && Choose(_secrets.Marks, rows) == 0;
+    /// <summary>Whether new values do not get the first secret of the file, because another instance lacks it.</summary>
+    public bool WaitsForPeers => _choice.HasAskedPeers && _secrets.SealingMark != _secrets.Marks.FirstOrDefault();
 
     /// <summary>Call this before the store serves clients. Returns null for a store that does not encrypt.</summary>
     public static SecretUpkeep? For(IEntryStore store, SessionRecognizer recognizer, Roster roster, TimeProvider time) =>
         store.Capabilities.KeyNames is null ? null : new(store, recognizer, roster, time);
 
-    /// <summary>Returns the first of the marks that all instances have, or 0.</summary>
-    /// <param name="instances">As <see cref="Roster.ReadRows"/>.</param>
-    public static uint Choose(IEnumerable<uint> marks, IReadOnlyList<InstanceRow>? instances) =>
-        marks.FirstOrDefault(mark => instances?.All(row => row.Knows(mark)) is true);
-
     /// <summary>They last as long as the service.</summary>
     public IEnumerable<(string Name, Func<CancellationToken, Task> RunAsync)> Loops()
     {
-        yield return ("locked values", KeepCountingAsync);
+        yield return ("search for secrets", KeepSearchingAsync);
         if (!_secrets.IsEmpty)
         {
-            yield return ("secret of values", FollowPeersAsync);
+            yield return ("choice of the secret", _choice.RunAsync);
             yield return ("older values", SealReadValuesAsync);
         }
     }
@@ -74,9 +83,9 @@ internal sealed class SecretUpkeep
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task<long> DropLockedAsync(bool onlyCounts, CancellationToken cancellationToken)
     {
-        var (dropped, instances) = (0L, _roster.ReadRows());
+        var (dropped, left, instances) = (0L, 0L, _roster.ReadRows());
         (await KeyWalk.RunAsync(_store, database: null, DropAsync, cancellationToken)).ThrowIfFailed();
-        await CountAsync(cancellationToken);
+        _report = onlyCounts ? _report : (_report ?? new()) with { Locked = left };
         return dropped;
 
         async Task<WriteResult> DropAsync(KeyPage page)
@@ -90,22 +99,8 @@ internal sealed class SecretUpkeep
             var (result, deleted) = onlyCounts
                 ? (WriteResult.Ok, lost.Count)
                 : await _store.KeyNames!.DeleteAsync(lost, cancellationToken);
-            dropped += deleted;
+            (dropped, left) = (dropped + deleted, left + (page.Locked?.Count ?? 0) - deleted);
             return result;
-        }
-    }
-
-    private static uint[] MarksIn(OwnRecord record) => [.. MemoryMarshal.Cast<byte, uint>(record.Bytes.AsSpan())];
-
-    private void FollowPeers() => _secrets.SealingMark = Choose(_secrets.Marks, _roster.ReadRows());
-
-    private async Task FollowPeersAsync(CancellationToken stopping)
-    {
-        await _roster.FirstRound.WaitAsync(stopping); // an instance that is alone has no rounds, and has made its choice
-        while (true)
-        {
-            FollowPeers();
-            await Task.Delay(s_pause, _time, stopping);
         }
     }
 
@@ -114,7 +109,7 @@ internal sealed class SecretUpkeep
     {
         while (true)
         {
-            var keys = await _unsealed.TakeAsync(stopping);
+            var keys = await _outdated.TakeAsync(stopping);
             if ((await _store.KeyNames!.AddSecretAsync(keys, stopping)).Status != StoreStatus.Ok)
             {
                 await Task.Delay(s_pause, _time, stopping);
@@ -122,61 +117,71 @@ internal sealed class SecretUpkeep
         }
     }
 
-    private async Task KeepCountingAsync(CancellationToken stopping)
+    private async Task KeepSearchingAsync(CancellationToken stopping)
     {
+        await _secrets.Choosing.WaitAsync(stopping);
         while (true)
         {
-            var rest = s_round;
+            var (began, mark, rest) = (_time.GetTimestamp(), _secrets.SealingMark, s_leastRest);
             try
             {
-                await CountAsync(stopping);
+                // A storage on which no instance has ever used a secret has nothing to find.
+                if (await _choice.ReadLastUsedAsync(stopping) != 0 || IsSealing)
+                {
+                    _report = await SearchAsync(stopping);
+                    _completeMark = _report.OfOlderSecret == 0 ? mark : 0;
+                    rest = _report == new SecretReport() ? s_restWhenComplete : rest;
+                }
+                else if (_roster.Own is null)
+                {
+                    return;
+                }
+                else
+                {
+                    rest = s_restWithoutSecret;
+                }
             }
-            catch (StoreFailedException failure)
+            catch (StoreFailedException)
             {
-                rest = failure.Result.IsOutage() ? s_pause : rest; // the store reports that itself
+                // The store reports its failures itself.
             }
 
-            await Task.Delay(rest, _time, stopping);
+            rest += _time.GetElapsedTime(began) * RestAfterSearch;
+            for (var since = _time.GetTimestamp(); _time.GetElapsedTime(since) < rest && mark == _secrets.SealingMark; )
+            {
+                await Task.Delay(s_leastRest, _time, stopping);
+            }
         }
     }
 
-    private async Task CountAsync(CancellationToken cancellationToken)
+    private async Task<SecretReport> SearchAsync(CancellationToken stopping)
     {
-        var record = await _records.ReadAsync(RecordFamilies.SecretMarks.Key, cancellationToken);
-        var (before, locked) = (MarksIn(record), new Dictionary<uint, long>());
-        if (before.Any(_secrets.Lacks))
-        {
-            (await KeyWalk.RunAsync(_store, database: null, CountPageAsync, cancellationToken)).ThrowIfFailed();
-        }
+        var (found, since) = (new SecretReport(), _time.GetTimestamp());
+        (await KeyWalk.RunAsync(_store, database: null, VisitAsync, stopping)).ThrowIfFailed();
+        return found;
 
-        Volatile.Write(ref _locked, locked.Values.Sum());
-
-        // A secret that nobody has, and that no value needs, is forgotten.
-        var instances = _roster.ReadRows();
-        uint[] marks =
-        [
-            .. before
-                .Where(mark =>
-                    !_secrets.Lacks(mark) || locked.ContainsKey(mark) || instances?.Any(row => row.Knows(mark)) is not false
-                )
-                .Union(_secrets.Marks),
-        ];
-        if (!marks.SequenceEqual(before))
+        async Task<WriteResult> VisitAsync(KeyPage page)
         {
-            await _records.TryCommitAsync(
-                [record.Replace([.. MemoryMarshal.AsBytes(marks.AsSpan())], endsAtMs: 0)],
-                cancellationToken
+            var outdated = page.OfOtherSecret ?? [];
+            found = new(
+                found.Locked + (page.Locked?.Count ?? 0),
+                found.WithoutSecret + outdated.Count(entry => entry.Mark == 0),
+                found.OfOlderSecret + outdated.Count(entry => entry.Mark != 0)
             );
-        }
 
-        Task<WriteResult> CountPageAsync(KeyPage page)
-        {
-            foreach (var (mark, _) in page.Locked ?? [])
+            // The first search of a large store takes long, and the status must not be green meanwhile.
+            _report = found.Locked > (_report?.Locked ?? 0) ? found : _report;
+            foreach (var keys in outdated.Select(entry => entry.Key).OfType<SessionKey>().Chunk(ReadsAtOnce))
             {
-                locked[mark] = locked.GetValueOrDefault(mark) + 1;
+                foreach (var entry in (await _records.ReadEntriesAsync(keys, withValues: true, stopping)).Entries ?? [])
+                {
+                    entry?.Value.Dispose();
+                }
             }
 
-            return Task.FromResult(WriteResult.Ok);
+            await Task.Delay(page.Cursor == 0 ? TimeSpan.Zero : _time.GetElapsedTime(since) * RestAfterPage, _time, stopping);
+            since = _time.GetTimestamp();
+            return WriteResult.Ok;
         }
     }
 }

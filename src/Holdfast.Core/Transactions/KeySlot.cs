@@ -242,7 +242,7 @@ internal sealed class KeySlot
             var mayBeSession =
                 Change is ChangeKind.Put or ChangeKind.Renew && (Value is StringValue || recognizer.MayBeSession(Key));
             (Session, _isRecognized) = (mayBeSession ? recognizer.Recognize(Key, View) : null, true);
-            _isNoSession = Session is null && !(mayBeSession && Value is IHashValue and not HashValue);
+            _isNoSession = Session is null && (!mayBeSession || recognizer.RulesOutSession(Key, View));
         }
 
         return Session;
@@ -307,8 +307,7 @@ internal sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
-            NeedsSecret =
-                kind == ChangeKind.Put && _isRecognized && _isNoSession && Value is not StringValue { Bytes.IsEmpty: true },
+            NeedsSecret = kind == ChangeKind.Put && _isRecognized && _isNoSession,
             MayEndLogins = kind == ChangeKind.Put && Session is not null && Order.Has(Intent.Remove),
             LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout
                 ? (ushort)logout.Ttl.TotalSeconds

@@ -342,8 +342,8 @@ internal sealed class CommitBatch(
         long storedEndMs = endsAtMs > nowMs && change.Leeway != Leeway.None ? RenewalSlack.TenthOfTtl.AddTo(endsAtMs, nowMs) : endsAtMs;
         Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
-        bool needsSecret = change.NeedsSecret || earlier is { Header.SecretMark: not 0 };
-        EntryState state = PutAndCache(id, HeaderOf(change, kind, storedEndMs, needsSecret, nowMs) with { Slack = slackOnDisk }, value, isImmutable);
+        (bool needsSecret, bool isSession) = (change.NeedsSecret || earlier is { Header.SecretMark: not 0 }, change.IsSession || earlier is { Header.IsSession: true });
+        EntryState state = PutAndCache(id, HeaderOf(change, kind, storedEndMs, needsSecret, nowMs) with { Slack = slackOnDisk, IsSession = isSession }, value, isImmutable);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier?.Version ?? state.WriteId, storedEndMs, endsAtMs)

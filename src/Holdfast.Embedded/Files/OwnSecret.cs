@@ -24,7 +24,7 @@ internal static partial class OwnSecret
     /// <param name="passwords">Each of them will open the secret.</param>
     public static void Create(string folder, IReadOnlyList<string> passwords) => Write(folder, Draw(), passwords, others: []);
 
-    /// <summary>Returns the secret, or no bytes without the file. A secret that no password opens is replaced, which logs nobody out.</summary>
+    /// <summary>Returns the secret, or no bytes without the file. After a change of the password it is replaced, which logs nobody out.</summary>
     /// <param name="passwords">Those that may open the secret.</param>
     /// <param name="next">Those that shall open it from now on.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
@@ -44,6 +44,12 @@ internal static partial class OwnSecret
             where bytes is not null
             select (line, password, bytes),
         ];
+
+        if (opened is [] && next.Count == 0)
+        {
+            Closed(logger, PathIn(folder)); // its secret may only be mislaid, and a new one would hide all keys in silence
+            return [];
+        }
 
         // The oldest secret lists the keys that nobody has used since. The others are listed again at their next use.
         byte[] secret = opened is [.., var oldest] ? oldest.Secret : Draw();
@@ -102,6 +108,13 @@ internal static partial class OwnSecret
             + "SCAN and KEYS find each key again after its next use"
     )]
     private static partial void Replaced(ILogger logger, string file);
+
+    [LoggerMessage(
+        866,
+        LogLevel.Warning,
+        "{File} is damaged, or needs a password or the secret of the storage, so SCAN and KEYS fail. No session is lost"
+    )]
+    private static partial void Closed(ILogger logger, string file);
 
     [LoggerMessage(864, LogLevel.Warning, "{File} cannot be written, so the next start tries again: {Reason}")]
     private static partial void NotWritten(ILogger logger, string file, string reason);

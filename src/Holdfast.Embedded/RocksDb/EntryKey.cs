@@ -64,7 +64,7 @@ internal readonly ref struct EntryKey
     public byte[]? WithSecret(ReadOnlySpan<byte> entry, IdSeal? ids) => _seal.WithSecret(entry, ids, keepsWriteId: true);
 
     /// <inheritdoc cref="EntrySeal.NoteRead"/>
-    public bool NoteRead(in SessionKey id, in EntryHeader header, int valueLength) => _seal.NoteRead(id, header, valueLength);
+    public bool NoteRead(in SessionKey id, in EntryHeader header, ReadOnlyMemory<byte>? value) => _seal.NoteRead(id, header, value);
 
     /// <summary>Returns the value of an entry.</summary>
     /// <exception cref="RocksDbException">A bit of the entry has changed.</exception>

@@ -283,7 +283,13 @@ internal sealed partial class Courier(
                     Basis = entry.Kind.IsPaged() ? entry with { Value = null! } : default,
                 }
                 : new(ChangeKind.Delete, key),
-            read.Result
+            // A damaged key is left behind. One whose secret is missing can come back, so it holds the move up.
+            read.Reason == ValueSecrets.Locked
+                ? read.Result with
+                {
+                    IsDamaged = false,
+                }
+                : read.Result
         );
     }
 }

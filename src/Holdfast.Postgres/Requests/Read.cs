@@ -118,7 +118,6 @@ internal sealed class Read : Request<Snapshot>
 
         _ids?.NoteRead(_keys[index], DigestAt(index), entry[header.SealedId]);
         EntrySeal seal = new(DigestAt(index)) { Secrets = _secrets };
-        _ = _keys.Length > 0 && seal.NoteRead(_keys[index], header, length);
         header = header.WithStampOf(entry);
         Entry found = new(header.Kind, BytesValue.Omitted, endsAtMs, version)
         {
@@ -127,17 +126,13 @@ internal sealed class Read : Request<Snapshot>
             MayBeLost = MayBeLost,
             HasSecret = header.SecretMark != 0,
         };
-        if (!_wantsValue(index, length))
+        byte[]? value = _wantsValue(index, length) ? GC.AllocateUninitializedArray<byte>(length) : null;
+        if (value is not null && !seal.TryDecrypt(entry, value))
         {
-            return found;
+            return null;
         }
 
-        byte[] value = GC.AllocateUninitializedArray<byte>(length);
-        return seal.TryDecrypt(entry, value)
-            ? found with
-            {
-                Value = new BytesValue(header.Kind, value, endsAtMs, version, nowMs),
-            }
-            : null;
+        _ = _keys.Length > 0 && seal.NoteRead(_keys[index], header, value is null ? null : (ReadOnlyMemory<byte>?)value);
+        return value is null ? found : found with { Value = new BytesValue(header.Kind, value, endsAtMs, version, nowMs) };
     }
 }

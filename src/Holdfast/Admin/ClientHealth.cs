@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Health;
 using Holdfast.Limiting;
+using Holdfast.Naming;
 using Holdfast.Redis.Clients;
 using Holdfast.Resp.Proxying;
 using Holdfast.Transactions;
@@ -21,6 +22,9 @@ internal sealed class ClientHealth(
     Func<Lockout?> findLockout
 )
 {
+    /// <summary>Null for a store that does not encrypt.</summary>
+    public SecretUpkeep? Secrets { private get; init; }
+
     public CanaryReport Canaries => canary?.Report() ?? CanaryReport.None;
 
     public List<Usage> ReadPasswords() =>
@@ -46,6 +50,7 @@ internal sealed class ClientHealth(
         StorageFindings
             .OfLastChecks(health.WriteProblem, Canaries)
             .Concat(FindRefused())
+            .Concat(SecretFindings.Of(Secrets))
             .Where(finding => finding.Impact == Impact.ClientsFail);
 
     public IEnumerable<Finding> FindRefused() =>

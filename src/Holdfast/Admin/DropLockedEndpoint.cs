@@ -12,8 +12,22 @@ internal static partial class DropLockedEndpoint
     public const string Path = "/admin/sessions/drop-locked";
 
     /// <param name="secrets">Null for a store that does not encrypt, and so has no such values.</param>
-    public static AdminEndpoint Create(SessionService service, SecretUpkeep? secrets) =>
-        new("POST", Path, context => HandleAsync(context, service, secrets));
+    /// <param name="fileProblem">What was wrong with <c>storage.secret_file</c> at the start; null for nothing.</param>
+    public static AdminEndpoint Create(SessionService service, SecretUpkeep? secrets, string? fileProblem) =>
+        new("POST", Path, context =>
+            fileProblem is null ? HandleAsync(context, service, secrets) : RefuseAsync(context, fileProblem)
+        );
+
+    private static Task RefuseAsync(HttpContext context, string fileProblem) =>
+        AdminHttp.RefuseAsync(
+            context,
+            new(
+                "Conflict",
+                StatusCodes.Status409Conflict,
+                $"No key was deleted, because the secret may only be mislaid. {ValueSecrets.Setting}: {fileProblem}. "
+                    + "If the secret is lost for good, put a new one there, and restart."
+            )
+        );
 
     private static async Task HandleAsync(HttpContext context, SessionService service, SecretUpkeep? secrets)
     {

@@ -29,23 +29,47 @@ internal static class SecretFindings
 
     public static IEnumerable<Finding> Of(SecretUpkeep? secrets)
     {
-        if (secrets is { Locked: > 0 and var locked })
+        if (secrets?.Report is { Locked: > 0 and var locked })
         {
-            yield return new(
-                Impact.ClientsFail,
-                $"Holdfast cannot read {ListingFindings.Keys(locked)}, because {ValueSecrets.Setting} lacks their secret. "
-                    + "Recognized sessions are served. Add the earlier secret to that file as a further line, and restart. "
-                    + "If the secret is lost for good, run 'holdfast sessions drop-locked'."
-            );
+            var cause = $"Holdfast cannot read {ListingFindings.Keys(locked)}, because this instance lacks their secret.";
+            var remedy = !secrets.HasSecret
+                ? $"Put the file of {ValueSecrets.Setting} back"
+                : $"Add the earlier secret to {ValueSecrets.Setting} as a further line";
+            var text =
+                $"{cause} Recognized sessions are served. {remedy}, and restart. "
+                + "If the secret is lost for good, run 'holdfast sessions drop-locked'.";
+            yield return new(Impact.ClientsFail, text) { PublicText = cause };
         }
 
-        if (secrets is { WaitsForPeers: true })
+        foreach (var warning in secrets is null ? [] : ListWarnings(secrets))
         {
-            yield return new(
-                Impact.Warning,
-                $"New values do not get the secret of {ValueSecrets.Setting}, because another instance lacks it. "
-                    + "Give all instances this version and the same file."
-            );
+            yield return new(Impact.Warning, warning);
+        }
+    }
+
+    private static IEnumerable<string> ListWarnings(SecretUpkeep secrets)
+    {
+        if (secrets.WaitsForPeers)
+        {
+            yield return $"New values do not get the first secret of {ValueSecrets.Setting}, because another instance lacks it, "
+                + "or did so in the last ten minutes. Give all instances this version and the same file.";
+        }
+
+        if (secrets.Report is { WithoutSecret: > 0 and var unsealed })
+        {
+            yield return $"The secret of the storage does not protect {ListingFindings.Keys(unsealed)} yet. Each gets it at its next use. "
+                + "The sessions of version 0.7 need none, but count until they are saved or expire.";
+        }
+
+        if (secrets.Report is { OfOlderSecret: > 0 and var older })
+        {
+            yield return $"Keep the older lines of {ValueSecrets.Setting} for {ListingFindings.Keys(older)}. "
+                + "Each gets the present secret at its next use.";
+        }
+        else if (secrets.HasUnusedSecrets)
+        {
+            yield return $"No key needs the older lines of {ValueSecrets.Setting} any more. "
+                + "Remove them when all instances say so, but keep a copy for your older backups.";
         }
     }
 }

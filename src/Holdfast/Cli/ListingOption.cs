@@ -88,10 +88,12 @@ internal static class ListingOption
         options.ListingKeyFile switch
         {
             _ when !options.Redis.HasListener || !CanList(engine) => null,
-            null when engine.Capabilities.DataFolder?.OwnSecret is { } own => options.SecretFile is null
-            && options.Redis.Password is null
+            null when engine.Capabilities.DataFolder?.OwnSecret is { } own => engine.Capabilities.Store.Listing
+                is { CanList: false }
+                ? $"off, because {own} cannot be opened"
+            : options.SecretFile is null && options.Redis.Password is null
                 ? $"on. {ListingSecret.DescribeOwn(own, isReplaced: false)}"
-                : "on",
+            : "on",
             null when ConfigCommand.IsContainer(parsed) =>
                 $"off: for SCAN and KEYS, set HOLDFAST__LISTING__KEY_FILE={ImageFolder}/listing.key, and mount a volume at {ImageFolder}",
             null when parsed.GetResult(RedisServerOption.Option) is not null =>

@@ -1,4 +1,5 @@
 using Holdfast.Admin;
+using Holdfast.Engines;
 using Holdfast.Http;
 using Holdfast.Telemetry;
 
@@ -82,7 +83,11 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             .. SessionsEndpoints.Create(sessions, instance.Users, instance.Counter, mover, restored),
             .. MoveEndpoints.Create(mover),
             AcceptStorageEndpoint.Create(instance.Store, restored, sessions.Logger),
-            DropLockedEndpoint.Create(sessions, instance.Secrets),
+            DropLockedEndpoint.Create(
+                sessions,
+                instance.Secrets,
+                StorageSecret.Read(front.Options.SecretFile, dataFolder: null).Problem
+            ),
             ExpireUnlistedEndpoint.Create(
                 sessions,
                 () => (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities,

@@ -42,7 +42,11 @@ internal sealed class Instance : IDisposable
                 )
             )
             : Roster.Alone;
-        Mover = new(options.Move, Intake.Of(options.Limits, options.Redis, store.WhyUnsupported), store, roster, time, logger);
+        var intake = Intake.Of(options.Limits, options.Redis, store.WhyUnsupported) with
+        {
+            Recognizer = options.Sessions.Recognizer,
+        };
+        Mover = new(options.Move, intake, store, roster, time, logger);
         ProbeRead? routed = options.Move.From is null ? null : new(Mover.Store, Mover.ProbeKey, time, logger, stopping);
         StorageProbe probe = new(store, () => Mover.Health, engine.IsShared, routed, time, logger, stopping);
         if (engine.IsShared)
@@ -66,7 +70,10 @@ internal sealed class Instance : IDisposable
         ConnectedClients connected = new();
         Clients = new(service, Users, Health, connected, front.Access, _canary, () =>
             listeners.FindLockout(front.Access is not null)
-        );
+        )
+        {
+            Secrets = Secrets,
+        };
         Peers = engine.IsShared
             ? new(roster, options.LeavesPool, Mover.Store, Health, () => Clients.FindFailures().Any(), meters, time, logger)
             : null;

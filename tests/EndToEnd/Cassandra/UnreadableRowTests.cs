@@ -12,7 +12,8 @@ namespace Holdfast.Acceptance.Cassandra;
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class UnreadableRowTests
 {
-    private const string Damaged = "-LOADING a stored entry is damaged or from a later version, see the log of Holdfast";
+    private const string Damaged =
+        "-LOADING a stored entry is damaged or from a later version, or needs a missing secret, see the log of Holdfast";
 
     [Fact]
     public async Task A_damaged_row_is_called_so_on_both_protocols_and_fails_only_its_own_command()

@@ -1,5 +1,6 @@
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
+using Holdfast.Acceptance.Redis.Comparison;
 using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
@@ -40,7 +41,6 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
         ];
         await WithAsync(First, async owner =>
         {
-            await UntilSealingAsync(owner);
             await AskAsync(
                 owner,
                 Save,
@@ -69,15 +69,28 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
 
             await UntilStatusAsync(thief, "cannot read 5 keys");
             Assert.Contains("DEGRADED", await StatusAsync(thief));
+            Assert.Contains("may only be mislaid", (await thief.RunAsync("sessions", "drop-locked", "--yes")).Output);
         });
 
         // As Notepad saves it, and below a newer secret.
-        await WithAsync(_folder.Write("both.key", $"\uFEFF{new string('2', 64)}\r\n{new string('1', 64)}\r\n"), async owner =>
-        {
-            Assert.Equal(3, (await AskAsync(owner, reads)).Split(Id).Length - 1);
-            Assert.Contains("<masterKey>", await AskAsync(owner, reads[1]));
-            Assert.Contains("deleted 0 keys", (await owner.RunAsync("sessions", "drop-locked", "--yes")).Output);
-        });
+        await WithAsync(
+            _folder.Write("both.key", $"\uFEFF# {new string('x', 64)}\r\n{new string('2', 64)}\r\n{new string('1', 64)}\r\n"),
+            async owner =>
+            {
+                Assert.Equal(3, (await AskAsync(owner, reads)).Split(Id).Length - 1);
+                Assert.Contains("<masterKey>", await AskAsync(owner, reads[1]));
+                Assert.Contains("deleted 0 keys", (await owner.RunAsync("sessions", "drop-locked", "--yes")).Output);
+                await Eventually.TrueAsync(
+                    async () =>
+                        (await AskAsync(owner, reads) + await StatusAsync(owner)).Contains("No key needs the older lines"),
+                    "the new secret"
+                );
+            }
+        );
+
+        await WithAsync(_folder.Write("second.key", new string('2', 64)), async owner =>
+            Assert.DoesNotContain(Locked, await AskAsync(owner, reads))
+        );
     }
 
     [Theory]
@@ -88,7 +101,6 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
         await UseAsync(isOnPostgres);
         await WithAsync(First, async owner =>
         {
-            await UntilSealingAsync(owner);
             await AskAsync(owner, Save, $"SADD {Index} {Id}");
         });
 
@@ -112,24 +124,59 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
     public async Task A_value_from_before_the_secret_gets_it_when_it_is_read(bool isOnPostgres)
     {
         await UseAsync(isOnPostgres);
-        await WithAsync(null, owner => AskAsync(owner, Save, $"RPUSH {Ring} <masterKey>"));
+        await WithAsync(null, owner => AskAsync(owner, Save, $"RPUSH {Ring} <masterKey>", $"SET active-sessions-{Id} [1]"));
+        string[] reads = [$"LRANGE {Ring} 0 -1", $"GET active-sessions-{Id}"];
 
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                await WithAsync(First, async owner =>
-                {
-                    await UntilSealingAsync(owner);
-                    Assert.Contains("<masterKey>", await AskAsync(owner, $"GET {Session}", $"LRANGE {Ring} 0 -1"));
-                    await StatusAsync(owner);
-                });
-                var answer = "";
-                await WithAsync(null, async thief => answer = await AskAsync(thief, $"GET {Session}", $"LRANGE {Ring} 0 -1"));
-                Assert.Contains("admin", answer);
-                return answer.Contains(Locked);
-            },
-            "the secret"
+        await WithAsync(First, async owner =>
+        {
+            await UntilStatusAsync(owner, "does not protect 2 keys yet");
+            Assert.Contains("<masterKey>", await AskAsync(owner, [$"GET {Session}", .. reads]));
+            await Eventually.TrueAsync(async () => !(await StatusAsync(owner)).Contains("does not protect"), "the secret");
+        });
+
+        await WithAsync(null, async thief =>
+        {
+            Assert.Contains("admin", await AskAsync(thief, $"GET {Session}"));
+            Assert.Equal(2, (await AskAsync(thief, reads)).Split(Locked).Length - 1);
+        });
+    }
+
+    [Fact]
+    public async Task With_listing_a_value_that_nobody_uses_gets_the_secret()
+    {
+        (string, string) listing = ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('l', 32)));
+        await WithAsync(First, owner => AskAsync(owner, $"SADD {Index} {Id}"), listing);
+
+        var both = _folder.Write("both.key", $"{new string('2', 64)}\n{new string('1', 64)}\n");
+
+        await WithAsync(both, owner => UntilStatusAsync(owner, "No key needs the older lines"), listing);
+    }
+
+    [Fact]
+    public async Task A_move_in_gives_the_secret_to_all_but_sessions_and_a_move_out_waits_for_it()
+    {
+        using var redis = await RealRedis.StartAsync();
+        var many = string.Join(' ', Enumerable.Range(0, 3000).Select(number => $"{Id}{number}"));
+        foreach (var write in new[] { Save, $"HSET user:17 session {Id}", $"SET current:17 {Id}", $"SADD {Index} {many}" })
+        {
+            await redis.Address.AskAsync(write);
+        }
+
+        (string, string) listing = ("HOLDFAST__LISTING__KEY_FILE", _folder.Write("listing.key", new string('l', 32)));
+        await WithAsync(
+            First,
+            async owner => Assert.Equal(0, (await owner.RunAsync("move", "finish", "--wait", "5m", "--force")).ExitCode),
+            listing,
+            ("HOLDFAST__MOVE__FROM", redis.Address.OriginalString)
         );
+
+        using var target = await RealRedis.StartAsync();
+        await using var without = await StartAsync(null, listing);
+        Assert.Contains("admin", await AskAsync(without, $"GET {Session}"));
+        await UntilStatusAsync(without, "cannot read 3 keys");
+        Assert.Equal(0, (await without.RunAsync("move", "out", target.Address.OriginalString)).ExitCode);
+        await Eventually.TrueAsync(async () => (await without.RunAsync("move", "status")).Output.Contains("secret"), "the cause");
+        Assert.NotEqual(0, (await without.RunAsync("move", "finish")).ExitCode);
     }
 
     [Fact]
@@ -144,6 +191,13 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
         await AskAsync(with, $"SADD {Index} {Id}");
 
         Assert.Contains(Id, await AskAsync(without, $"SMEMBERS {Index}"));
+
+        // A reboot of that peer changes nothing.
+        without.Signal(HoldfastProcess.SigTerm);
+        await without.WaitForExitAsync();
+        await Eventually.TrueAsync(async () => !(await StatusAsync(with)).Contains($":{without.Root.Port}"), "its sign-off");
+        await AskAsync(with, $"SADD {Index} second");
+        await WithAsync(null, async again => Assert.Contains("second", await AskAsync(again, $"SMEMBERS {Index}")));
     }
 
     [Fact]
@@ -226,9 +280,6 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
     private static Task UntilStatusAsync(HoldfastProcess holdfast, string text) =>
         Eventually.TrueAsync(async () => (await StatusAsync(holdfast)).Contains(text), text);
 
-    /// <summary>On PostgreSQL, an instance first asks its peers. The status waits for that.</summary>
-    private static Task UntilSealingAsync(HoldfastProcess holdfast) => UntilStatusAsync(holdfast, "HEALTHY");
-
     private async Task UseAsync(bool isOnPostgres) => _url = isOnPostgres ? (await postgres.NewSchemaAsync()).Item1 : null;
 
     private Task<HoldfastProcess> StartAsync(string? secret, params (string, string)[] more)
@@ -240,9 +291,9 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
             : HoldfastProcess.StartOnPostgresAsync(_url, [.. settings, HoldfastProcess.LongPostgresTimeout]);
     }
 
-    private async Task WithAsync(string? secret, Func<HoldfastProcess, Task> use)
+    private async Task WithAsync(string? secret, Func<HoldfastProcess, Task> use, params (string, string)[] more)
     {
-        await using var holdfast = await StartAsync(secret);
+        await using var holdfast = await StartAsync(secret, more);
         await use(holdfast);
         holdfast.Signal(HoldfastProcess.SigTerm);
         await holdfast.WaitForExitAsync();

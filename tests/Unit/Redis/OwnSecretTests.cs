@@ -65,7 +65,9 @@ public sealed class OwnSecretTests : IDisposable
         var again = await AskWithPasswordAsync("first password", "KEYS", "*");
         var thief = await AskAsync(inPlaceOfRedis: true, keyFile: null, "KEYS", "*");
 
-        Assert.Equal((OneKey, OneKey, "*0\r\n"), (sealing, again, thief.Reply));
+        Assert.Equal((OneKey, OneKey), (sealing, again));
+        Assert.StartsWith("-ERR", thief.Reply);
+        Assert.Equal("*0\r\n", await AskWithPasswordAsync("the thief's own", "KEYS", "*"));
     }
 
     [Fact]

@@ -15,5 +15,5 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
 data:
-  key: {{ $secret | dig "data" "key" (randAlphaNum 64 | b64enc) | quote }}
+  key: {{ $secret | dig "data" "key" (randAlphaNum 64 | println | b64enc) | quote }}
 {{- end }}
