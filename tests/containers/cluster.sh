@@ -44,6 +44,7 @@ exec_container() { # WORKLOAD containers|initContainers
   done < <(jq -r --arg own "$own" 'INDEX(.volumes[]?; .name) as $volumes | .container.volumeMounts[]?
     | "\(if $volumes[.name].persistentVolumeClaim then env.HOME + "/volume" else $own + "/" + .name end)/\(.subPath // "") \(.mountPath)"' <<<"$pod")
   install -d -o nobody -g $group -m 2775 ~/volume
+  mkdir -p "$own/secrets" # the container of a recovery does not mount this volume
   while read -r secret key path; do
     kubectl get secret "$secret" -o json | jq -er --arg key "$key" '.data[$key]' | base64 -d >"$own/secrets/$path" || exit 1
     chmod 440 "$own/secrets/$path"
