@@ -52,7 +52,7 @@ internal sealed class SecretChoice
             ? BinaryPrimitives.ReadUInt32LittleEndian(bytes)
             : 0;
 
-    /// <summary>Ends when the first secret of the file is in use, because that choice is final.</summary>
+    /// <summary>Rests once the first secret of the file is in use, because that choice is final.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         while (!await TryFinishAsync(stopping))
@@ -60,6 +60,8 @@ internal sealed class SecretChoice
             var pause = Task.Delay(s_pause, _time, stopping);
             await await (_roster.FirstRound.IsCompleted ? Task.FromResult(pause) : Task.WhenAny(pause, _roster.FirstRound));
         }
+
+        await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
     }
 
     private async Task<bool> TryFinishAsync(CancellationToken stopping)

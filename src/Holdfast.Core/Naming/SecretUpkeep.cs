@@ -134,7 +134,7 @@ internal sealed class SecretUpkeep
                 }
                 else if (_roster.Own is null)
                 {
-                    return;
+                    await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping); // no other instance can change that
                 }
                 else
                 {

@@ -297,5 +297,6 @@ public sealed class StorageSecretTests(SharedPostgres postgres) : IClassFixture<
         await use(holdfast);
         holdfast.Signal(HoldfastProcess.SigTerm);
         await holdfast.WaitForExitAsync();
+        Assert.DoesNotContain("background loop", holdfast.Output);
     }
 }
