@@ -135,7 +135,6 @@ internal static class StringCommands
     {
         var key = call.Key;
         var end = options.EndIn(call);
-        var intent = options.ReturnsOld ? Intent.Edit : Intent.Save;
         var old = options.ReturnsOld ? await call.StringAsync(key) : null;
         var exists = options.ReturnsOld
             ? old is not null
@@ -147,7 +146,7 @@ internal static class StringCommands
                 key,
                 call.Arguments[2],
                 end ?? (options.KeepsEnd && exists ? call.Transaction.ExpiryOf(key) : Lives.DefaultEnd(call)),
-                options.IfAbsent ? Intent.Create : intent
+                options.IfAbsent ? Intent.Create : Intent.Save
             );
             NoteTtl(call, options);
         }

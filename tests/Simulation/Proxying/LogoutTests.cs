@@ -69,6 +69,8 @@ public sealed class LogoutTests
 
     [Theory]
     [InlineData("GET other", "SET key late")]
+    [InlineData("GET other", "SET key late GET")]
+    [InlineData("GET other", "GETSET key late")]
     [InlineData("DEL other", "HSET key f late,EXPIRE key 600")]
     [InlineData("MULTI", "SETEX key 600 late,EXEC")]
     public void A_write_behind_a_waiting_command_does_not_undo_the_logout(string first, string writes) =>
@@ -89,7 +91,7 @@ public sealed class LogoutTests
             foreach (var command in commands)
             {
                 // The logout has found no key, so the save cannot count as earlier.
-                var isSave = command.Split(' ')[0] is "SET" or "HSET" or "EXEC";
+                var isSave = command.Split(' ')[0] is "SET" or "GETSET" or "HSET" or "EXEC";
                 Assert.Matches(isSave ? "^-ERR the write was held up" : "^[^-]", await page.ReadReplyAsync());
             }
 
