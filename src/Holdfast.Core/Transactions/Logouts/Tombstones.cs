@@ -167,7 +167,7 @@ internal sealed class Tombstones
         {
             if (failure.Status == StoreStatus.OutOfSpace && slot.FinalLogout is { Protection: not Protection.LaterDelete } logout)
             {
-                Unsaved.Add(FinalKeyOf(slot.Key), _store.NowMs + (long)logout.Ttl.TotalMilliseconds);
+                Unsaved.Add(slot.Key, _store.NowMs + (long)logout.Ttl.TotalMilliseconds);
             }
         }
 

@@ -158,6 +158,19 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_unsaved_tombstone_does_not_return_over_a_creation_through_another_instance()
+    {
+        var (service, other) = (await LogOutOnFullDiskAsync(isPlain: false), Instance(isPlain: false).Service);
+
+        Assert.Equal(Outcome.Done, await WriteAsync(other, Condition.Absent));
+        await service.Tombstones.Unsaved.SaveAsync(CancellationToken.None);
+        await WriteAsync(other);
+        await WriteAsync(service);
+
+        Assert.Equal(0, _meters.Read()["holdfast_logout_dropped_writes_total"]);
+    }
+
+    [Fact]
     public async Task A_write_is_stored_if_the_mark_ends_while_it_is_being_dropped()
     {
         await Instance(isPlain: false).Service.DeleteAsync(s_key, Condition.Always, "a test");
