@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Telemetry;
 using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
 
@@ -70,8 +71,17 @@ internal static class Runner
     private static ValueTask<StorageError?> AnnounceAsync(Work work)
     {
         var transaction = work.Transaction;
-        new UserNotes(transaction).NoteServed(work.Commit?.UnsentRecords);
-        PrefixNotes.NoteServed(work.Service.Prefixes, transaction.Slots, transaction.NowMs);
+        try
+        {
+            new UserNotes(transaction).NoteServed(work.Commit?.UnsentRecords);
+            PrefixNotes.NoteServed(work.Service.Prefixes, transaction.Slots, transaction.NowMs);
+        }
+        catch (Exception bug)
+        {
+            // The work has taken effect, so its client gets the reply.
+            work.Service.Failures.Faulted(work.HasSentCommit ? StoreOperation.Write : StoreOperation.Read, bug, requestId: null);
+        }
+
         return transaction.UsedOutbox?.SendAsync(hasChangedKeys: work.HasSentCommit && !work.Plan.OnlyPublishes) ?? default;
     }
 }
