@@ -41,7 +41,7 @@ internal static class Silence
         // The logins that the outage has held up come all at once, so count from its beginning.
         var sinceMs = silent.Min(one => one.Read.BeganMs);
         Loss example = new(LossCause.DroppedCookies, silent.Max(one => one.Read.EndedMs));
-        return users.HaveLoginsRisen(sinceMs, silent.Count)
+        return users.HaveLoginsRisen(sinceMs, silent.Count) && !AreOthersSilentToo(users, sinceMs, overMs!.Value)
             ? users.Judge(example, silent.ConvertAll(one => one.Session), sinceMs)
             : null;
     }
@@ -70,6 +70,16 @@ internal static class Silence
                 cutMs
             )
         );
+
+    /// <summary>If users who have lost no read stay away too, the machine is overloaded, or their connections have moved to another instance.</summary>
+    private static bool AreOthersSilentToo(Population users, long beganMs, long overMs)
+    {
+        var others = users.Sessions.FindAll(one =>
+            one is { IsLive: true, LostRead: null } && one.SecondPageMs < beganMs && one.LastSeenMs > beganMs - users.ReturnMs
+        );
+        return others.Count >= SessionSample.Several
+            && others.Count(one => one.LastSeenMs <= overMs) >= MinSilentShare * others.Count;
+    }
 
     /// <summary>If the new sessions are silent too, the application has only turned to another instance.</summary>
     private static bool AreNewSessionsInUse(Population users, long beganMs, long cutMs) =>

@@ -43,6 +43,18 @@ public sealed class SilenceTests : IDisposable
         Assert.Equal(cause, _watch.Read().Loss?.Cause);
     }
 
+    /// <summary>As when a load balancer has led their connections to another instance, or when their pages are starved of processor time.</summary>
+    [Fact]
+    public async Task Lost_reads_cost_no_cookie_if_the_other_users_stay_away_too()
+    {
+        await MeetTroubleAsync(new(HasFailed: true, TimeSpan.Zero, IsLostRead: true));
+
+        LogIn(Enumerable.Range(100, 20));
+        await BrowseAsync(Enumerable.Range(100, 20), seconds: 20);
+
+        Assert.Null(_watch.Read().Loss);
+    }
+
     [Theory]
     [InlineData("sess:", 40)]
     [InlineData(":1:django.contrib.sessions.cache", 20)]
