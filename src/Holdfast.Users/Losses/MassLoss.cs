@@ -33,7 +33,7 @@ internal sealed record MassLoss(Loss Example, int Database, long Lost, long Kept
             LossCause.BulkDelete =>
                 $"They were deleted in bulk at {time} by {record.By}. Look there for a job that clears keys by a pattern.",
             LossCause.ChangedPrefix =>
-                $"At {time}, {client} looked for them under another key prefix. They are still stored, so put "
+                $"At {time}, {client} looked for them under another key prefix, as {Example.Elsewhere!.Pattern}. They are still stored, so put "
                     + "the old prefix back before they expire.",
             LossCause.ChangedDatabase =>
                 $"At {time}, {client} looked for them in database {Example.Elsewhere!.Shape.Database}. They are still "

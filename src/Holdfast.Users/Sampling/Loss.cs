@@ -17,9 +17,12 @@ internal enum LossCause
 }
 
 /// <summary>Other keys, under which clients have looked for the ids of sessions.</summary>
-internal sealed class Twins(KeyShape shape)
+/// <param name="pattern">The start of such a key and a star. It has no id, so it may be shown.</param>
+internal sealed class Twins(KeyShape shape, string pattern)
 {
     public KeyShape Shape => shape;
+
+    public string Pattern => pattern;
 
     /// <summary>How often a page has found the session first. Such keys are something else, such as carts.</summary>
     public long ReadsBesideSessions { get; set; }

@@ -132,7 +132,12 @@ internal sealed class SessionSample(ulong seed, SessionKinds kinds, long? restor
         if (use.Read == KeyRead.Miss && !KeyNames.IsEditedCopy(own, other, framework) && _twins.Count < MaxTwins)
         {
             var isSessionKey = other.SequenceEqual(own) || framework?.HasKeyUnderAnyPrefix(other) is true;
-            watched.NoteTwin(_twins.GetOrAdd(KeyShape.Of(twin), shape => new(shape)), isSessionKey, client.Address, nowMs);
+            var twins = _twins.GetOrAdd(
+                KeyShape.Of(twin),
+                static (shape, key) => new(shape, KeyNames.PatternOf([key], framework: null)),
+                twin
+            );
+            watched.NoteTwin(twins, isSessionKey, client.Address, nowMs);
             _hasTwins = true;
         }
     }

@@ -97,7 +97,7 @@ public sealed class SimulatedDayTests(ITestOutputHelper output)
     [InlineData(
         "spring",
         "one web server has another prefix",
-        @"the client 10\.0\.0\.3 looked for them under another key prefix"
+        @"the client 10\.0\.0\.3 looked for them under another key prefix, as shop:sessions:\*\. "
     )]
     public async Task The_alarm_names_the_client(string framework, string fault, string pattern)
     {
