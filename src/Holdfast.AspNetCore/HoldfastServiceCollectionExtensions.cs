@@ -32,6 +32,7 @@ public static class HoldfastServiceCollectionExtensions
         configure?.Invoke(options);
 
         services.AddHttpContextAccessor().AddAuthentication();
+        LabellingService.Register(services, SetupOf);
         services.AddKeyedSingleton(options, (provider, _) => new CookieSetup(options, connection, provider));
         services.PostConfigure<AuthenticationOptions>(schemes => CookieSetup.ReplaceHandler(schemes, options));
         services.AddSingleton(SetupOf).TryAddSingleton<HandlerOptions>();

@@ -5,16 +5,16 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace Holdfast.AspNetCore.Cookies;
 
-/// <summary>Closes a connection of SignalR when its login has ended, or its cookie was replaced. It keeps the user of its first request.</summary>
+/// <summary>Closes a connection of SignalR when its login has ended, or its cookie was replaced.</summary>
 internal sealed class HubWatch(CookieSetup setup) : IHubFilter
 {
     public Task OnConnectedAsync(HubLifetimeContext context, Func<HubLifetimeContext, Task> next)
     {
         // Blazor's own hub stays connected, and its TabWatch makes the user anonymous.
         var (connection, isOfBlazor) = (context.Context, context.Hub.GetType().Assembly == typeof(Circuit).Assembly);
-        if (!isOfBlazor && connection.User is { } user && setup.Store.FindCookie(user, connection.GetHttpContext()) is { } cookie)
+        if (!isOfBlazor && connection.User is { } user)
         {
-            _ = WatchAsync(connection, cookie);
+            _ = WatchAsync(connection, setup.Store.FindCookie(user, connection.GetHttpContext()));
         }
 
         return next(context);
@@ -33,15 +33,22 @@ internal sealed class HubWatch(CookieSetup setup) : IHubFilter
         }
     }
 
-    private async Task WatchAsync(HubCallerContext connection, CookieName cookie)
+    private async Task WatchAsync(HubCallerContext connection, CookieName? cookie)
     {
+        var first = connection.User;
         using PeriodicTimer timer = new(TabWatch.Interval, setup.Store.Index.Time);
         await using var closed = connection.ConnectionAborted.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync())
         {
             try
             {
-                if (!await setup.Store.IsStillValidAsync(cookie))
+                // A refresh gives the connection the user of another request, but leaves this HubCallerContext as it is.
+                if (connection.Features.Get<IConnectionUserFeature>()?.User is { } user && user != first)
+                {
+                    cookie = setup.Store.Names.ReadLabel(user) ?? cookie;
+                }
+
+                if (cookie is { } watched && !await setup.Store.IsStillValidAsync(watched))
                 {
                     Close(connection);
                 }

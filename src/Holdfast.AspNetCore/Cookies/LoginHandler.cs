@@ -32,6 +32,7 @@ internal sealed class LoginHandler(HandlerOptions options, ILoggerFactory logger
         var result = await base.HandleAuthenticateAsync();
         if (result.Succeeded && Store.VisitOf(Context).Key is { } key)
         {
+            Store.VisitOf(Context).AcceptedCookie = key.Name;
             Store.Names.WriteLabel(result.Principal, key.Name); // only now, because Identity may have replaced the user
         }
 

@@ -18,7 +18,7 @@ internal sealed class TabWatch(TicketStore store, AuthenticationStateProvider st
         return Task.CompletedTask;
     }
 
-    /// <summary>Restores a label that the site has dropped, while the request is still known.</summary>
+    /// <summary>Restores a label that the site's own provider or middleware has dropped, while the request is still known.</summary>
     public override async Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         var user = (await states.GetAuthenticationStateAsync()).User;

@@ -17,6 +17,9 @@ internal sealed class Visit
     /// <summary>Null for an anonymous request, and after a logout.</summary>
     public LoginKey? Key { get; set; }
 
+    /// <summary>The cookie that has authenticated the request. Unlike <see cref="Key"/>, it stays the same after a sign-in or a logout.</summary>
+    public CookieName? AcceptedCookie { get; set; }
+
     /// <summary>The id in the stored ticket; null for none.</summary>
     public string? UserId { get; set; }
 

@@ -1,12 +1,8 @@
-using System.Net.WebSockets;
 using System.Security.Claims;
-using System.Text;
 using Holdfast.Acceptance.GameDay.Stores;
 using Microsoft.AspNetCore.Authentication;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.StaticAssets;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -24,45 +20,15 @@ public abstract partial class SiteShapeContract
             app => app.MapHub<NameHub>("/hub")
         );
         var (leaves, stays) = (await _site.LogInAsync("ada"), await _site.LogInAsync("ada"));
-        using ClientWebSocket closing = await ConnectAsync(leaves),
-            staying = await ConnectAsync(stays);
+        using var closing = await HubClient.ConnectAsync(new(_site.Address, "hub"), leaves);
+        using var staying = await HubClient.ConnectAsync(new(_site.Address, "hub"), stays);
+        Assert.Equal(("ada", "ada"), (await closing.CallAsync("Name"), await staying.CallAsync("Name")));
 
         await _site.LogOutAsync(leaves);
         _site.Time.Advance(TimeSpan.FromSeconds(10));
 
-        Assert.Contains("\"allowReconnect\":true", await ReadUntilAsync(closing, "\"type\":7"));
-        await AskForNameAsync(staying);
-
-        async Task<ClientWebSocket> ConnectAsync(string? cookie)
-        {
-            ClientWebSocket socket = new();
-            socket.Options.SetRequestHeader("Cookie", cookie);
-            await socket.ConnectAsync(new($"ws://{_site.Address.Authority}/hub"), default);
-            await SendAsync(socket, """{"protocol":"json","version":1}""");
-            await AskForNameAsync(socket);
-            return socket;
-        }
-
-        static async Task AskForNameAsync(ClientWebSocket socket)
-        {
-            await SendAsync(socket, """{"type":1,"invocationId":"1","target":"Name","arguments":[]}""");
-            Assert.Contains("\"result\":\"ada\"", await ReadUntilAsync(socket, "\"type\":3"));
-        }
-
-        static Task SendAsync(ClientWebSocket socket, string message) =>
-            socket.SendAsync(Encoding.UTF8.GetBytes($"{message}\u001e"), WebSocketMessageType.Text, true, default);
-
-        static async Task<string> ReadUntilAsync(ClientWebSocket socket, string part)
-        {
-            using var limit = Eventually.CancelAtLimit();
-            var (buffer, text) = (new byte[4096], "");
-            while (!text.Contains(part, StringComparison.Ordinal))
-            {
-                text += Encoding.UTF8.GetString(buffer, 0, (await socket.ReceiveAsync(buffer, limit.Token)).Count);
-            }
-
-            return text;
-        }
+        Assert.True(await closing.WaitForCloseAsync());
+        Assert.Equal("ada", await staying.CallAsync("Name"));
     }
 
     /// <summary>The site's own timeout is longer than the test may take.</summary>
@@ -165,11 +131,5 @@ public abstract partial class SiteShapeContract
         route.Cut();
 
         Assert.Equal("public", (await _site.GetAsync("/site.css", cookie)).User);
-    }
-
-    private sealed class NameHub : Hub
-    {
-        [Authorize]
-        public string? Name() => Context.User?.Identity?.Name;
     }
 }
