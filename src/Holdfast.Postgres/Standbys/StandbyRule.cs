@@ -44,6 +44,8 @@ internal static class StandbyRule
             null => null,
             "*" => "the * in synchronous_standby_names lets any server confirm commits. List the standbys there by name. "
                 + "Patroni does so by itself once a standby streams",
+            "__patroni_strict_sync_replica_placeholder__" =>
+                "Patroni has no standby that may confirm commits. Start one, or remove its tag nosync",
             _ => $"{outsider} can confirm commits, but is not known as a host of postgres.url. List it there, or remove it from "
                 + $"synchronous_standby_names. If it is the primary, put application_name={outsider} into its primary_conninfo",
         };

@@ -112,6 +112,12 @@ public sealed class StandbyRuleTests
     [InlineData("", "on", "b", "commits wait for no standby")]
     [InlineData("b", "remote_write", "b", "synchronous_commit is remote_write")]
     [InlineData("b", "on", null, "Holdfast cannot see the standbys")]
+    [InlineData(
+        "ANY 1 (__patroni_strict_sync_replica_placeholder__)",
+        "on",
+        "b,c",
+        "Patroni has no standby that may confirm commits"
+    )]
     [InlineData("*", "on", "b,c", "the * in synchronous_standby_names lets any server confirm commits")]
     [InlineData("*", "on", "b,d", "d can confirm commits")]
     [InlineData("ANY 1 (b, d)", "on", "b", "d can confirm commits")]

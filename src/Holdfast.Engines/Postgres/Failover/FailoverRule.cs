@@ -27,7 +27,7 @@ internal static class FailoverRule
         ?? JudgeLoops(facts.Members)
         ?? JudgeSettings(facts)
         ?? JudgeRoles(facts.Members)
-        ?? JudgeQuorum(facts.Members);
+        ?? JudgeStandbys(facts.Members, facts.Settings);
 
     private static FailoverObstacle? JudgeDisk(long? freeBytes) =>
         freeBytes < LeastFreeBytes
@@ -90,10 +90,10 @@ internal static class FailoverRule
                 $"ALTER SYSTEM has set synchronous_standby_names on {host}, which overrides Patroni",
                 "Run 'ALTER SYSTEM RESET synchronous_standby_names' and 'SELECT pg_reload_conf()' there"
             ),
-            { MaxLagBytes: < HarmlessLagLimit } => new(
+            { Settings.MaxLagBytes: < HarmlessLagLimit } => new(
                 "settings",
                 "Patroni would promote no standby if the primary died with more unconfirmed WAL than maximum_lag_on_failover",
-                $"Run '{Control} edit-config -s maximum_lag_on_failover={1L << 50}'"
+                $"Run '{Control} edit-config -s maximum_lag_on_failover={1L << 50}'. Patroni accepts no unit there"
             ),
             _ => null,
         };
@@ -104,6 +104,35 @@ internal static class FailoverRule
         : !members.Any(one => one.MayBePromoted)
             ? new("standby", "Patroni has no synchronous standby that it would promote", $"If that lasts, see '{Control} list'")
         : null;
+
+    private static FailoverObstacle? JudgeStandbys(IReadOnlyList<PatroniAnswer> members, PatroniSettings? settings) =>
+        settings is null
+            ? new("patroni", "Patroni's leader does not tell its settings", $"If that lasts, see '{Control} show-config'")
+            : JudgeVotes(members, settings)
+                ?? (settings.IsStrict ? JudgeConfirmations(members) : null)
+                ?? (settings.ChoosesBySite ? null : JudgeQuorum(members));
+
+    /// <summary>A candidate needs the vote of a standby that has the last commit. Patroni counts no vote of a standby that it would not promote.</summary>
+    private static FailoverObstacle? JudgeVotes(IReadOnlyList<PatroniAnswer> members, PatroniSettings settings) =>
+        members.Where(one => one is { IsInQuorum: true, MayBePromoted: false }).ToList() is [var mute, ..] all
+        && all.Count >= settings.NodeCount
+            ? new(
+                "standby",
+                $"{mute.Host} is in Patroni's quorum, but could not vote for a new primary",
+                "If that lasts, check Patroni's tags and its watchdog there"
+            )
+            : null;
+
+    /// <summary>One standby becomes the primary, and the strict mode lets it commit only with a second one.</summary>
+    private static FailoverObstacle? JudgeConfirmations(IReadOnlyList<PatroniAnswer> members) =>
+        members.Count(one => one is { IsLeader: false, NeverConfirms: false }) < 2
+        && members.FirstOrDefault(one => one is { IsLeader: false, NeverConfirms: true }) is { } tagged
+            ? new(
+                "standby",
+                $"a tag keeps {tagged.Host} from confirming commits, so a new primary could not write",
+                "Remove Patroni's tag nosync, sync_priority or nostream there"
+            )
+            : null;
 
     /// <summary>A new primary begins with the quorum of the old one, and takes some seconds to admit another standby.</summary>
     private static FailoverObstacle? JudgeQuorum(IReadOnlyList<PatroniAnswer> members) =>

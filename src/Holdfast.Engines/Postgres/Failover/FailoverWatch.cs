@@ -83,7 +83,7 @@ internal sealed class FailoverWatch : IAsyncDisposable
         {
             PinnedHosts = [.. hosts.Where(host => host.Answer is { HasPinnedStandbys: true }).Select(host => host.Address.Name)],
             FreeBytes = FailoverQuestions.ReadFreeBytes(),
-            MaxLagBytes = settings?.MaxLagBytes,
+            Settings = settings,
         };
     }
 

@@ -4,13 +4,14 @@ using Xunit;
 
 namespace Holdfast.Tests.Engines.Postgres.Failover;
 
-/// <summary>The answers have the fields of Patroni 3.0 and 4.0. The game day holds the rule against the real programs.</summary>
+/// <summary>The answers have the fields of Patroni 3.0 to 5.0. The game day holds the rule against the real programs.</summary>
 public sealed class FailoverRuleTests
 {
     private const string Primary = """ "role": "primary", "state": "running" """;
     private const string Quorum = """ "role": "replica", "state": "running", "quorum_standby": true """;
     private const string Asynchronous = """ "role": "replica", "state": "running" """;
     private const string Excluded = Asynchronous + """, "tags": {"nofailover": true}""";
+    private const string NoLagLimit = """ "maximum_lag_on_failover": 1125899906842624 """;
 
     private static readonly FailoverFacts s_sound = FactsOf(Primary, Quorum, Quorum);
 
@@ -37,6 +38,8 @@ public sealed class FailoverRuleTests
 
     [Theory]
     [InlineData(1, 1, 1, null)]
+    [InlineData(1, 2, 1, null)]
+    [InlineData(1, 2, 0, "etcd has no spare member")]
     [InlineData(1, 1, 0, "etcd has no spare member")]
     [InlineData(0, 0, 0, "etcd on this machine has no quorum, and without one Patroni keeps no primary")]
     public void Etcd_needs_a_spare_member(int hasLeader, int second, int third, string? problem)
@@ -53,6 +56,70 @@ public sealed class FailoverRuleTests
 
         Assert.Equal(problem, FailoverRule.Judge(s_sound with { Etcd = etcd })?.Problem);
     }
+
+    [Theory]
+    [InlineData("5.0.0", """ "failover_priority": 0 """, "standby")]
+    [InlineData("3.2.0", """ "failover_priority": "-1" """, "standby")]
+    [InlineData("3.0.2", """ "failover_priority": 0 """, null)]
+    [InlineData("5.0.0", """ "failover_priority": 2 """, null)]
+    [InlineData("5.0.0", """ "failover_priority": "none" """, null)]
+    [InlineData("5.0.0", """ "failover_priority": 0, "nofailover": false """, null)]
+    [InlineData("5.0.0", """ "nofailover": "false" """, "standby")]
+    [InlineData("4.1.0", """ "sync_priority": 0 """, "standby")]
+    [InlineData("4.0.7", """ "sync_priority": 0 """, null)]
+    public void A_tag_counts_as_in_the_version_of_Patroni_that_has_it(string version, string tags, string? cause) =>
+        Assert.Equal(cause, FailoverRule.Judge(FactsOf(Primary, Tagged(Quorum, version, tags)))?.Cause);
+
+    [Theory]
+    [InlineData("5.0.0", """ "failover_priority": 0 """, true, null)]
+    [InlineData("4.1.0", """ "sync_priority": 0 """, true, null)]
+    [InlineData("5.0.0", """ "sync_priority": 0 """, true, "standby")]
+    [InlineData("5.0.0", """ "sync_priority": 0 """, false, null)]
+    [InlineData("4.0.7", """ "nostream": true """, true, "standby")]
+    [InlineData("4.0.7", """ "nostream": true """, false, null)]
+    public void In_strict_mode_a_new_primary_needs_a_standby_that_may_confirm(
+        string version,
+        string tags,
+        bool isStrict,
+        string? cause
+    )
+    {
+        var settings = SettingsOf(
+            $$"""{{NoLagLimit}}, "synchronous_mode": "quorum", "synchronous_mode_strict": "{{isStrict}}" """
+        );
+        var facts = FactsOf(Primary, Quorum, Tagged(Asynchronous, version, tags)) with { Settings = settings };
+
+        Assert.Equal(cause, FailoverRule.Judge(facts)?.Cause);
+    }
+
+    [Theory]
+    [InlineData(Quorum + """, "watchdog_failed": true""", """ "synchronous_node_count": 1 """, "standby")]
+    [InlineData(Quorum + """, "watchdog_failed": true""", """ "synchronous_node_count": 2 """, null)]
+    [InlineData(Asynchronous, """ "synchronous_cross_site": "prefer_local" """, null)]
+    [InlineData(Asynchronous, """ "synchronous_cross_site": "local_only" """, "standby")]
+    public void The_settings_decide_whether_the_quorum_needs_its_second_standby(string third, string setting, string? cause) =>
+        Assert.Equal(
+            cause,
+            FailoverRule.Judge(FactsOf(Primary, Quorum, third) with { Settings = SettingsOf($"{NoLagLimit}, {setting}") })?.Cause
+        );
+
+    [Theory]
+    [InlineData("\"2GB\"", "settings")]
+    [InlineData("null", "settings")]
+    [InlineData("true", "settings")]
+    [InlineData("\"02000000000\"", "settings")]
+    [InlineData("\"2000000000\"", null)]
+    [InlineData("\"0x80000000\"", null)]
+    [InlineData("1e30", null)]
+    public void The_limit_on_lag_is_read_as_Patroni_reads_it(string limit, string? cause) =>
+        Assert.Equal(
+            cause,
+            FailoverRule.Judge(s_sound with { Settings = SettingsOf($"\"maximum_lag_on_failover\": {limit}") })?.Cause
+        );
+
+    [Fact]
+    public void Unknown_settings_are_no_green_light() =>
+        Assert.Equal("patroni", FailoverRule.Judge(s_sound with { Settings = null })?.Cause);
 
     [Fact]
     public void A_lost_quorum_is_named_and_not_the_missing_leader_that_follows_from_it() =>
@@ -83,7 +150,7 @@ public sealed class FailoverRuleTests
     public void Settings_that_hinder_a_promotion_have_their_remedy()
     {
         var pinned = FailoverRule.Judge(s_sound with { PinnedHosts = ["db2"] })!;
-        var limited = FailoverRule.Judge(s_sound with { MaxLagBytes = 1 << 20 })!;
+        var limited = FailoverRule.Judge(s_sound with { Settings = SettingsOf("") })!;
 
         Assert.Contains("on db2", pinned.Problem, StringComparison.Ordinal);
         Assert.Contains("ALTER SYSTEM RESET", pinned.Remedy, StringComparison.Ordinal);
@@ -104,6 +171,11 @@ public sealed class FailoverRuleTests
             new(HasQuorum: true, Peers: 2)
         )
         {
-            MaxLagBytes = 1L << 50,
+            Settings = SettingsOf(NoLagLimit),
         };
+
+    private static PatroniSettings SettingsOf(string fields) => PatroniSettings.Parse(JsonElement.Parse($"{{{fields}}}"));
+
+    private static string Tagged(string member, string version, string tags) =>
+        $$"""{{member}}, "patroni": {"version": "{{version}}"}, "tags": { {{tags}} }""";
 }
