@@ -167,6 +167,7 @@ internal static class FrameworkTable
             DeletedBy = "Special:UserLogout",
             Reuse = IdReuse.Never,
             Renewal = Renewal.None,
+            MayDropCookie = true,
             Format = new(Serializer.MediaWiki, Serializer.Php) { Sections = ["data", "metadata"], Logins = [new("userId")] },
         },
         new("rails", "Rails")

@@ -29,6 +29,9 @@ public sealed class MediaWikiTests(ITestOutputHelper output)
         Assert.True(after.Succeeded("GET") - before.Succeeded("GET") >= Edits, "The edits did not read from the store.");
         await StopAsync(first);
 
+        // The example's guard fails these pages. Without it, the wiki deletes the editors' cookies.
+        Assert.All(await editors.EditAsync(Parallel), edit => Assert.True(!edit.IsOk && !edit.IsSessionLost, $"{edit.IsOk} {edit.Error}"));
+
         await using HoldfastProcess second = await HoldfastProcess.StartAsync(data, port: first.Root.Port);
         AssertAllOk(await editors.EditAsync(Edits), Edits, wiki);
         Assert.Empty(await editors.LoggedOutAsync());
