@@ -86,6 +86,11 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
         // If an earlier line has renamed the command, this line uses the new name.
         var own = _renamed.FirstOrDefault(one => one.Value.Equals(from, StringComparison.OrdinalIgnoreCase)).Key
             ?? from.ToUpperInvariant();
+        if (own.Contains('|', StringComparison.Ordinal) || !RedisCommandNames.Contains(own.ToLowerInvariant()))
+        {
+            throw new FormatException(RedisCommandNames.Mistake);
+        }
+
         _renamed[own] = to;
         _flushTurnedOff = to == "" && s_flushes.Contains(own) ? line : _flushTurnedOff;
     }

@@ -10,6 +10,7 @@ internal sealed class RedisTranslation
 
     private readonly Dictionary<string, RedisLine> _last = [];
     private readonly List<string> _unneeded = [];
+    private readonly List<string> _unknownPlaces = [];
     private readonly RedisLineReader _read;
     private readonly RedisAccess _access;
     private readonly bool _isContainer;
@@ -29,6 +30,8 @@ internal sealed class RedisTranslation
         {
             Warnings.Add($"Holdfast does not need these settings of Redis: {string.Join(", ", _unneeded.Distinct())}");
         }
+
+        Warnings.AddRange(_unknownPlaces.Select(place => $"{place}: Holdfast knows no such setting of Redis, and ignores it"));
     }
 
     /// <summary>Where Redis would keep its data without a <c>dir</c>. Null to keep Holdfast's default.</summary>
@@ -186,9 +189,13 @@ internal sealed class RedisTranslation
         {
             _unneeded.Add(line.Name);
         }
+        else if (UnknownDirectives.FindObjection(line) is { } objection)
+        {
+            Errors.Add($"{line.Place}: {objection}");
+        }
         else
         {
-            Errors.Add($"{line.Place}: Holdfast knows no such setting of Redis: correct it, or remove it");
+            _unknownPlaces.Add(line.Place);
         }
     }
 
@@ -203,6 +210,7 @@ internal sealed class RedisTranslation
             "sentinel" => RedisDirectives.AdviceFor(line.Name),
             "daemonize" when line.IsYes => "it stays in the foreground. Write 'daemonize no'",
             "loadmodule" => "it has no modules. Keep Redis for the data of that module",
+            "preload-file" when !line.Is("") => "it cannot read the files of Redis. Remove this line, and move the sessions with move.from",
             "tls-port" when NeedsClientCertificate && !_last.ContainsKey("tls-ca-cert-file") =>
                 "client certificates need tls-ca-cert-file. Set that, or 'tls-auth-clients no'",
             "tls-port" when NeedsClientCertificate && !Has("port", "0") =>
@@ -210,6 +218,8 @@ internal sealed class RedisTranslation
             "tls-key-file-pass" when HasTls => "give it a key without a passphrase",
             "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" when HasTls && !line.Is("TLSv1.2 TLSv1.3") =>
                 "choose protocols and ciphers in openssl.cnf",
+            "tls-groups" or "tls-groups-mode" when HasTls && !line.Is("") && !line.Is("permissive") =>
+                "choose the groups for the key exchange in openssl.cnf",
             "tls-auth-clients-user" when HasTls && !line.Is("off") => RedisDirectives.AdviceFor("user"),
             _ => null,
         };
@@ -224,6 +234,7 @@ internal sealed class RedisTranslation
             "protected-mode" => [("redis.protected_mode", line.IsYes ? "true" : "false")],
             "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_read.Folder, line.Value))],
             "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
+            "unixsocketgroup" => line.Is("") || !_last.ContainsKey("unixsocket") || Has("unixsocket", "") ? [] : [("redis.socket_group", line.Value)],
             "dir" => _read.Folder == "" ? [] : [("storage.embedded.path", _read.Folder)],
             "timeout" => [("redis.idle_timeout", line.Value)],
             "maxclients" => [("limits.max_connections", line.Value), ("limits.max_connections_per_client", line.Value)],
@@ -248,7 +259,7 @@ internal sealed class RedisTranslation
             "tls-key-file" => HasTls ? [("tls.key", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-ca-cert-file" => NeedsClientCertificate ? [("tls.client_ca", RedisPaths.Combine(_read.Folder, line.Value))] : [],
             "tls-auth-clients" or "tls-auth-clients-user" or "tls-ca-cert-dir" or "tls-key-file-pass" => [],
-            "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" => [],
+            "tls-protocols" or "tls-ciphers" or "tls-ciphersuites" or "tls-groups" or "tls-groups-mode" or "preload-file" => [],
             "replicaof" or "slaveof" or "min-replicas-to-write" or "min-slaves-to-write" or "acl-pubsub-default" or "daemonize" =>
                 [],
             _ => null,

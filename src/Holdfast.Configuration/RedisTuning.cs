@@ -4,18 +4,22 @@ namespace Holdfast.Configuration;
 internal static class RedisTuning
 {
     private static readonly string[] s_firstWords = """
-        acllog active activedefrag activerehashing aof array auto bgsave bio client cluster commandlog crash dual enable hash hll io
-        jemalloc latency lazyfree lfu list log lua maxmemory oom rdb repl replica set shutdown slave slowlog stream syslog tcp vset zset
+        acllog active activedefrag activerehashing aof array auto backup bgsave bio cluster commandlog crash dual hash hll io
+        jemalloc latency lazyfree lfu list log lua maxmemory oom rdb rdma repl replica set shutdown slave slowlog stream syslog
+        tcp vset zset
         """.ReplaceLineEndings(" ").Split(' ');
 
     private static readonly string[] s_names = """
-        acl-pubsub-default always-show-logo appenddirname appendfilename appendfsync appendonly availability-zone bind-source-addr
-        busy-reply-threshold dbfilename disable-thp dynamic-hz extended-redis-compatibility hide-user-data-from-log hz ignore-warnings
+        acl-pubsub-default always-show-logo appenddirname appendfilename appendfsync appendonly availability-zone backupdirname
+        bind-source-addr busy-reply-threshold client-default-resp client-output-buffer-limit client-query-buffer-limit
+        dbfilename disable-thp dynamic-hz enable-debug-assert enable-debug-command enable-module-command
+        enable-protected-configs enable-script-debug extended-redis-compatibility hide-user-data-from-log hz ignore-warnings
         key-memory-histograms locale-collate logfile lookahead masterauth masteruser max-new-connections-per-cycle
-        max-new-tls-connections-per-cycle min-replicas-max-lag min-slaves-max-lag no-appendfsync-on-rewrite pidfile prefetch-batch-max-size
-        primaryauth primaryuser proc-title-template propagation-error-behavior proto-max-bulk-len rdbchecksum rdbcompression
-        sanitize-dump-payload save server-cpulist server_cpulist socket-mark-id stop-writes-on-bgsave-error supervised tls-client-cert-file
-        tls-client-key-file tls-client-key-file-pass tls-cluster tls-dh-params-file tls-prefer-server-ciphers tls-replication
+        max-new-tls-connections-per-cycle min-replicas-max-lag min-slaves-max-lag no-appendfsync-on-rewrite off-cpu-tracking
+        pidfile prefetch-batch-max-size primaryauth primaryuser proc-title-template propagation-error-behavior
+        proto-max-bulk-len rdbchecksum rdbcompression sanitize-dump-payload save server-cpulist server_cpulist socket-mark-id
+        stop-writes-on-bgsave-error supervised tls-auto-reload-interval tls-client-cert-file tls-client-key-file
+        tls-client-key-file-pass tls-cluster tls-dh-params-file tls-expected-peer-name tls-prefer-server-ciphers tls-replication
         tls-session-cache-size tls-session-cache-timeout tls-session-caching tracking-table-max-keys
         """.ReplaceLineEndings(" ").Split(' ');
 

@@ -130,6 +130,10 @@ internal sealed class RedisUserLine
                 break;
             case ['+' or '-', '@', .. var category] when !AclCategories.Exists(category):
                 throw new FormatException("names a category of commands that Redis does not have: correct it");
+            // A new command of Redis may be allowed, because Holdfast lacks it either way.
+            case ['-', not '@', ..] when !RedisCommandNames.Contains(lower[1..]):
+            case ['+', not '@', ..] when RedisCommandNames.IsMisspelled(lower[1..]):
+                throw new FormatException(RedisCommandNames.Mistake);
             case ['+' or '-', _, ..]:
                 _commands.Add(lower);
                 break;

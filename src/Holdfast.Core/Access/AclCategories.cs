@@ -5,7 +5,7 @@ internal static class AclCategories
 {
     /// <summary>Holdfast has no command of these.</summary>
     private static readonly HashSet<string> s_empty = Names(
-        "array bitmap blocking bloom cms cuckoo geo hyperloglog json search stream tdigest timeseries topk"
+        "array bitmap blocking bloom cms cuckoo geo hyperloglog json pathhash ratelimit search stream tdigest timeseries topk"
     );
 
     /// <summary>A command stands for all of its subcommands.</summary>

@@ -38,6 +38,21 @@ public sealed class RedisTranslationTests
     [InlineData("--requirepass", "exactly one value")]
     [InlineData("--requirepass --appendonly yes", "exactly one value")]
     [InlineData("--requirepas hunter2", "argument 1: Holdfast knows no such")]
+    [InlineData("--reqiurepsas hunter2", "did you mean 'requirepass'")]
+    [InlineData("--prot 0", "did you mean 'port'")]
+    [InlineData("--bnid hunter2", "did you mean 'bind'")]
+    [InlineData("--inclued hunter2", "did you mean 'include'")]
+    [InlineData("--client-allowlist hunter2", "may restrict access")]
+    [InlineData("--enable-auth hunter2", "may restrict access")]
+    [InlineData("--role hunter2 +get", "may restrict access")]
+    [InlineData("--hunter2: x", "argument 1: Holdfast knows no such")]
+    [InlineData("--preload-file rdb:hunter2", "cannot read the files of Redis")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -flushal", "names a command")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -dangerous", "names a command")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -config|sett", "names a command")]
+    [InlineData("--user default on >hunter2 ~* &* +gett", "names a command")]
+    [InlineData("--rename-command FLUSHAL hunter2", "names a command")]
+    [InlineData("--rename-command config|set hunter2", "names a command")]
     [InlineData("--requirepass=hunter2", "without '='")]
     [InlineData("--requirepass hunter2 --user default on nopass ~* &* +@all", "makes Redis ignore requirepass")]
     [InlineData("--requirepass hunter2\uFFFD", "not valid UTF-8")]
@@ -72,6 +87,28 @@ public sealed class RedisTranslationTests
         Assert.Contains("evicts no key", warnings[0], StringComparison.Ordinal);
         Assert.EndsWith(": save, appendonly, maxmemory", warnings[1], StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_setting_of_a_later_Redis_is_ignored_and_named_only_by_its_place()
+    {
+        var (_, errors, warnings, _) = Load(["--backupdirname", "b", "--off-cpu-tracking", "yes", "--hunter2-batch-size", "8"]);
+
+        Assert.Empty(errors);
+        Assert.Equal("argument 5: Holdfast knows no such setting of Redis, and ignores it", warnings[^1]);
+        Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_option_of_Holdfast_behind_the_flags_of_Redis_is_not_ignored() =>
+        Assert.All(
+            Holdfast.Cli.ConfigCommand.AddServeOptions(new("serve")).Options.Where(option => option.Name is not ("--port" or "--redis-server")),
+            option => Assert.Contains("before --redis-server", Assert.Single(Load([option.Name, "x"]).Errors), StringComparison.Ordinal)
+        );
+
+    [Theory]
+    [InlineData("--user default on >hunter2 ~* &* +@all -hsetex -json.set -acl|setuser -client|kill +select|0 +frobnicate")]
+    [InlineData("--rename-command SHUTDOWN off --rename-command flushall one --rename-command ONE two")]
+    public void A_rule_may_name_a_command_that_Holdfast_lacks(string line) => Assert.Empty(Load(line.Split(' ')).Errors);
 
     [Fact]
     public void Flags_override_a_file_and_its_includes()

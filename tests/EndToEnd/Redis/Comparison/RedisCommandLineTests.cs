@@ -38,6 +38,24 @@ public sealed class RedisCommandLineTests
         Assert.Empty(translation.Errors);
     }
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task The_settings_and_commands_of_a_newer_Redis_are_taken()
+    {
+        using var redis = await RealRedis.StartNewerAsync();
+        var settings = await ReadSettingsAsync(redis, "*");
+        var commands = await ForeignProgram.RunAsync(".", "redis-cli", "-p", $"{redis.Address.Port}", "COMMAND", "LIST");
+        string[] rules = [.. commands.Printed.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(name => $"-{name}")];
+
+        RedisTranslation translation = new(
+            new([.. settings.Select((word, index) => index % 2 == 0 ? $"--{word}" : word), "--user", "app", .. rules]),
+            isContainer: true
+        );
+
+        Assert.Contains("-config|set", rules);
+        Assert.Empty(translation.Errors);
+    }
+
     [Theory]
     [InlineData("@hunter2", "-NOAUTH")]
     [InlineData("", "+PONG")]
