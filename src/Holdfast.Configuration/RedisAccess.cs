@@ -75,6 +75,19 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
         }
     }
 
+    /// <summary>Call this after the users of an <c>aclfile</c> were added. Redis gives a file without <c>default</c> an open one.</summary>
+    /// <inheritdoc cref="AddUser" path="/exception"/>
+    public void CheckUserFile()
+    {
+        if (Default is null && requirePass is not null)
+        {
+            throw new FormatException(
+                "Holdfast cannot honour this: that file has no user 'default', so Redis ignores requirepass, and your clients may send no password. "
+                    + "Remove requirepass to serve them as Redis does. To require the password, add 'user default on >PASSWORD ~* &* +@all' to that file"
+            );
+        }
+    }
+
     /// <inheritdoc cref="AddUser"/>
     public void Rename(RedisLine line)
     {

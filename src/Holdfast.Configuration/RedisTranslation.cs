@@ -175,7 +175,7 @@ internal sealed class RedisTranslation
         }
         else if (line.Name == "aclfile")
         {
-            TranslateAll(line.Is("") ? [] : RedisAccess.ReadUserFile(RedisPaths.Combine(_read.Folder, line.Value)));
+            AddUserFile(line);
         }
         else if (line.Name == "rename-command")
         {
@@ -196,6 +196,21 @@ internal sealed class RedisTranslation
         else
         {
             _unknownPlaces.Add(line.Place);
+        }
+    }
+
+    private void AddUserFile(RedisLine line)
+    {
+        if (line.Is(""))
+        {
+            return;
+        }
+
+        var errors = Errors.Count;
+        TranslateAll(RedisAccess.ReadUserFile(RedisPaths.Combine(_read.Folder, line.Value)));
+        if (Errors.Count == errors) // a refused line may be that of the user default
+        {
+            _access.CheckUserFile();
         }
     }
 

@@ -152,7 +152,9 @@ internal sealed class SessionService
 
     /// <summary>The same for an operation without keys. A list shows only the caller's keys, but a flush takes those of everybody.</summary>
     public static Rights FindMissingRights(Caller caller, Operation operation) =>
-        operation == Operation.Flush ? FindMissingRights(caller, operation, []) : RightsFor(operation) & ~caller.Rights;
+        operation == Operation.Flush ? FindMissingRights(caller, operation, [])
+        : operation == Operation.Publish && caller.Channels is not null ? Rights.None // its rights for keys do not concern channels
+        : RightsFor(operation) & ~caller.Rights;
 
     /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>. Dispose of its value.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>

@@ -50,6 +50,8 @@ public sealed class HardenedConfigurationTests
     [InlineData("user default on >secret >other allkeys allcommands -@dangerous +info")]
     [InlineData("user default off\nuser app on >apps ~sess:* &* -@all +@read +@write +@connection -@admin -del")]
     [InlineData("requirepass secret\nuser app on >apps %R~sess:* +@all -@admin -client|id")]
+    [InlineData("requirepass secret\nuser app on >apps %R~sess:* &* +@all -@admin")]
+    [InlineData("requirepass secret\nuser app on >apps %R~sess:* &ch?t +@all -@admin")]
     [InlineData("user app on >apps ~sess:* +get +set +ping")]
     [InlineData("user default on >secret ~sess:* &ch?t +@all\nuser app on >apps ~sess:* &* +@all")]
     [InlineData("user default on >secret ~* &sess:* +@all")]
@@ -76,6 +78,21 @@ public sealed class HardenedConfigurationTests
 
         Assert.Equal(await ListAllowedAsync(ofRedis), await ListAllowedAsync(ofHoldfast));
         Assert.DoesNotContain(Hash, holdfast.Error + holdfast.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_password_that_Redis_ignores_beside_an_aclfile_stops_the_start()
+    {
+        using TemporaryFolder folder = new();
+        string[] flags = ["--requirepass", "secret", "--aclfile", folder.Write("users.acl", "user app on >apps ~* +@all\n")];
+        using var redis = await RealRedis.StartAsync(flags);
+        await using var client = await RedisSocket.ConnectAsync(redis.Address);
+
+        var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(folder.Path, ["config", "check", "--redis-server", .. flags]);
+
+        Assert.Equal("+OK\r\n", await client.AskAsync("SET", "sess:1", "in"));
+        Assert.Equal(78, exitCode);
+        Assert.Contains("Redis ignores requirepass", error, StringComparison.Ordinal);
     }
 
     [Fact]
