@@ -9,11 +9,18 @@ namespace Holdfast.Configuration;
 /// </summary>
 internal sealed partial class RedisLineReader
 {
+    // These bound the memory for all files together.
     private const int MaxFiles = 100;
+    private const int MaxBytes = 4 * 1024 * 1024;
+    private const int MaxLines = 50_000;
+    private const int MaxLineBytes = 64 * 1024;
+
     private const string StandardInput = "standard input";
 
     private readonly List<(RedisLine Include, string Folder)> _includes = [];
     private int _files;
+    private int _bytes;
+    private bool _hasGivenUp;
 
     /// <param name="input">The text for the argument <c>-</c>, from <see cref="RedisFile"/>.</param>
     public RedisLineReader(string[] arguments, Lazy<string>? input = null)
@@ -95,6 +102,7 @@ internal sealed partial class RedisLineReader
                 "has a carriage return, which ends no line for Redis: save the file with line feeds"
             ),
             ['#', ..] => [],
+            { Length: > MaxLineBytes } => throw new FormatException($"is longer than {MaxLineBytes / 1024} KiB: shorten it"),
             var text => RedisWords.Split(text),
         };
 
@@ -146,18 +154,21 @@ internal sealed partial class RedisLineReader
             : throw new FormatException("this pattern matches no file: name the redis.conf");
 
     /// <summary>As Redis does, it reads all files of a pattern before their first line applies.</summary>
-    private List<Source> ReadFiles(string name) =>
-        [
-            .. RedisPaths
-                .FindFiles(Folder, name)
-                .Select(path =>
-                    ++_files <= MaxFiles
-                        ? new Source(path, RedisFile.Read(path))
-                        : throw new FormatException(
-                            $"look for a file that includes itself: more than {MaxFiles} files are included"
-                        )
-                ),
-        ];
+    private List<Source> ReadFiles(string name) => [.. RedisPaths.FindFiles(Folder, name).Select(ReadFile)];
+
+    private Source ReadFile(string path)
+    {
+        var text = ++_files <= MaxFiles ? RedisFile.Read(path) : throw GiveUp($"{MaxFiles} files");
+        _bytes += text.Length;
+        return _bytes <= MaxBytes ? new(path, text) : throw GiveUp($"{MaxBytes / 1024 / 1024} MiB of files");
+    }
+
+    /// <summary>Ends the reading of all files, so that this error is the last one.</summary>
+    private FormatException GiveUp(string limit)
+    {
+        _hasGivenUp = true;
+        return new($"look for a file that includes itself: more than {limit} are included");
+    }
 
     /// <summary>Redis joins the files of one pattern, and then standard input, without a line feed between them.</summary>
     private void AddSources(List<Source> sources)
@@ -196,7 +207,7 @@ internal sealed partial class RedisLineReader
             return;
         }
 
-        foreach (var (index, line) in lines.Index())
+        foreach (var (index, line) in lines.Index().TakeWhile(_ => !_hasGivenUp))
         {
             var place = $"{file}:{index + 1}";
             Try(place, () => Add(place, SplitLine(line)));
@@ -256,8 +267,18 @@ internal sealed partial class RedisLineReader
 
     private void Try(string place, Action read)
     {
+        if (_hasGivenUp)
+        {
+            return;
+        }
+
         try
         {
+            if (Lines.Count + Errors.Count + Warnings.Count > MaxLines)
+            {
+                throw GiveUp($"{MaxLines} settings");
+            }
+
             read();
         }
         catch (FormatException mistake)

@@ -48,9 +48,13 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
     /// <summary>How many values all aliases together may stand for.</summary>
     private const int MaxAliasedValues = 10_000;
 
+    /// <summary>How much text all aliases together may stand for. The settings copy it, for example to join a list of hosts.</summary>
+    private const int MaxAliasedLetters = 1_000_000;
+
     private readonly Parser _parser = new(new YamlScanner(text));
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     private int _aliasedValues;
+    private int _aliasedLetters;
 
     /// <summary>Returns the file's entries in their order, each section before its keys. Reports each error with its line.</summary>
     public static IReadOnlyList<SettingEntry> Read(Stream stream, Action<int, string> report) =>
@@ -171,14 +175,15 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
             return new YamlValue(EntryKind.Plain);
         }
 
-        foreach (var (_, level) in value.Expand())
+        foreach (var (inner, level) in value.Expand())
         {
             CheckDepth(alias, depth + level);
-            if (++_aliasedValues > MaxAliasedValues)
+            _aliasedLetters += inner.Text.Length;
+            if (++_aliasedValues > MaxAliasedValues || _aliasedLetters > MaxAliasedLetters)
             {
                 throw new MaximumRecursionLevelReachedException(
                     alias.Start, alias.End,
-                    $"the aliases stand for more than {MaxAliasedValues} values: this cannot be a configuration");
+                    $"the aliases stand for more than {MaxAliasedValues} values or {MaxAliasedLetters} characters: this cannot be a configuration");
             }
         }
 

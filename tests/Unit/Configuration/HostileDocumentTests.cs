@@ -64,6 +64,18 @@ public sealed class HostileDocumentTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 32L << 20);
     }
 
+    [Fact]
+    public void Many_aliases_of_a_long_text_cost_nothing()
+    {
+        var yaml = $"x-a: &a {new string('h', 200_000)}\nlisten_address: [{string.Join(", ", Enumerable.Repeat("*a", 9_000))}]\n";
+
+        var allocated = GC.GetAllocatedBytesForCurrentThread();
+        var problems = Reading.Problems(yaml);
+
+        Assert.StartsWith("f.yaml:2: the aliases stand for more than", Assert.Single(problems), StringComparison.Ordinal);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 32L << 20);
+    }
+
     [Theory]
     [InlineData("[")]
     [InlineData("{")]

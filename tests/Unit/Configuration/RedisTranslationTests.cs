@@ -148,6 +148,24 @@ public sealed class RedisTranslationTests
     }
 
     [Theory]
+    [InlineData("hz 10\n")]
+    [InlineData("# a comment\n")]
+    [InlineData("include redis.conf\n")]
+    [InlineData("'\n")]
+    [InlineData("a ")]
+    public void A_large_file_that_includes_itself_is_refused_within_bounded_memory(string part)
+    {
+        using TemporaryFolder folder = new();
+        folder.Write("redis.conf", $"{string.Concat(Enumerable.Repeat(part, 390_000 / part.Length))}\ninclude redis.conf\n");
+
+        var allocated = GC.GetAllocatedBytesForCurrentThread();
+        RedisLineReader read = new(["--dir", folder.Path, "--include", "redis.conf"]);
+
+        Assert.Single(read.Errors, error => error.Contains("includes itself", StringComparison.Ordinal));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 256L << 20);
+    }
+
+    [Theory]
     [InlineData("conf.d/[0-9]*.conf")]
     [InlineData("conf.d/*.conf")]
     [InlineData("conf.?/10.conf")]
