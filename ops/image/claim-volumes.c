@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,13 +14,16 @@ static const char *const folders[] = {
     "/data", "/backups", "/secrets", "/bitnami", "/bitnami/redis", "/bitnami/redis/data", "/bitnami/valkey", "/bitnami/valkey/data", NULL,
 };
 
-static const char *const harmless_names[] = {".", "..", "lost+found", "redis.conf", "valkey.conf", ".gitkeep", ".gitignore", NULL};
+// SiteFiles.cs has the same patterns.
+static const char *const harmless_names[] = {
+    ".", "..", "lost+found", "redis*.conf", "valkey*.conf", "redis*.log*", "valkey*.log*", "*.acl", ".gitkeep", ".gitignore", NULL,
+};
 
 static bool is_new(DIR *folder)
 {
     for (struct dirent *entry; (entry = readdir(folder)) != NULL;) {
         const char *const *name = harmless_names;
-        while (*name != NULL && strcmp(*name, entry->d_name) != 0)
+        while (*name != NULL && fnmatch(*name, entry->d_name, 0) != 0)
             name++;
         if (*name == NULL)
             return false;

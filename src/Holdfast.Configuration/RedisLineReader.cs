@@ -18,7 +18,6 @@ internal sealed partial class RedisLineReader
     private const string StandardInput = "standard input";
 
     private readonly List<(RedisLine Include, string Folder)> _includes = [];
-    private int _files;
     private int _bytes;
     private bool _hasGivenUp;
 
@@ -46,6 +45,9 @@ internal sealed partial class RedisLineReader
     }
 
     public List<RedisLine> Lines { get; } = [];
+
+    /// <summary>The paths of the files that were read.</summary>
+    public List<string> Files { get; } = [];
 
     /// <summary>Where <c>dir</c> has led, and relative paths begin. Empty for the working folder.</summary>
     public string Folder { get; private set; } = "";
@@ -158,7 +160,8 @@ internal sealed partial class RedisLineReader
 
     private Source ReadFile(string path)
     {
-        var text = ++_files <= MaxFiles ? RedisFile.Read(path) : throw GiveUp($"{MaxFiles} files");
+        Files.Add(path);
+        var text = Files.Count <= MaxFiles ? RedisFile.Read(path) : throw GiveUp($"{MaxFiles} files");
         _bytes += text.Length;
         return _bytes <= MaxBytes ? new(path, text) : throw GiveUp($"{MaxBytes / 1024 / 1024} MiB of files");
     }

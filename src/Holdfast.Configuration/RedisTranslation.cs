@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Holdfast.Systems;
 
 namespace Holdfast.Configuration;
 
@@ -57,6 +58,7 @@ internal sealed class RedisTranslation
         SetDefault("redis.listen_address", () => redis.ListenAddress = "::");
         SetDefault("redis.protected_mode", () => redis.IsProtected = !_isContainer);
         options.Storage.Embedded.ListsByDefault = true;
+        options.Storage.Embedded.Site = new([.. ListFiles(options)], redis.Socket);
         if (WorkingFolder is not null)
         {
             SetDefault("storage.embedded.path", () => options.Storage.Embedded.Path = WorkingFolder);
@@ -141,6 +143,16 @@ internal sealed class RedisTranslation
         };
 
     private bool Has(string name, string value) => _last.TryGetValue(name, out var line) && line.Is(value);
+
+    /// <summary>The files that may lie in <c>dir</c>. The admin socket does if that is the user's home, as on Debian.</summary>
+    private IEnumerable<string> ListFiles(HoldfastOptions options) =>
+        _last
+            .Values.Where(line => line.Name is "aclfile" or "logfile" or "pidfile" or "tls-ca-cert-dir" || line.Name.EndsWith("-file", StringComparison.Ordinal))
+            .SelectMany(line => line.Values)
+            .Where(path => path != "" && !path.Contains('\0', StringComparison.Ordinal))
+            .Select(path => Path.Combine(_read.Folder, path))
+            .Concat(_read.Files)
+            .Concat(options.Admin.Socket is { } socket ? [socket] : Platform.Current.DefaultSocketPaths(options.Service.ListenPort));
 
     private void TranslateAll(IEnumerable<RedisLine> lines)
     {

@@ -17,7 +17,7 @@ namespace Holdfast.Embedded;
 /// <c>RESERVE</c> (space for deletes on a full disk), <c>CLOCK</c> (the confirmed time), <c>LISTING</c> (only in some stores),
 /// <c>RENEWED</c> (exact expiries), <c>journal/</c>, <c>logouts/</c>, <c>sessions/</c> (RocksDB).
 /// In format 1, the database is in <c>db/</c> and its keys and values are readable. A
-/// store is never created in a folder with other files.
+/// store is never created in a folder with other files than <see cref="SiteFiles"/>.
 /// </remarks>
 /// <param name="path">The absolute path.</param>
 /// <param name="held">The open file <c>LOCK</c>.</param>
@@ -79,17 +79,18 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     /// <exception cref="StoreOpenException">The folder cannot be used; nothing in it was changed.</exception>
     public static (DataDirectory Folder, RocksDatabase Database) Open(
         string path, TimeProvider time, ILogger logger, TimeSpan history = default, bool createsSecret = false, long bound = StoreBound.None,
-        OwnSecret.Locks? locks = null)
+        OwnSecret.Locks? locks = null, SiteFiles? site = null)
     {
+        site ??= SiteFiles.Usual;
         string full = System.IO.Path.GetFullPath(path);
         DataDirectory? folder = null;
         RocksDatabase? database = null;
         try
         {
-            folder = Lock(full, RefuseForeign, time, logger, bound);
+            folder = Lock(full, checkedPath => RefuseForeign(checkedPath, site), time, logger, bound);
             folder.Clock.History = history;
             folder._locks = locks ?? folder._locks;
-            folder.Restrict();
+            folder.Restrict(site);
             database = AtomicFile.IsThere(folder.Format.Path) ? folder.OpenExisting() : folder.Create(createsSecret);
             folder.Secret = OwnSecret.Open(full, folder._locks.All, folder._locks.Best, logger);
             folder.Finish();
@@ -134,8 +135,8 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     }
 
     /// <summary>True for a folder that does not exist or holds nothing, where a store may be made or restored.</summary>
-    public static bool IsAbsentOrEmpty(string path) => !File.Exists(path)
-        && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry)));
+    public static bool IsAbsentOrEmpty(string path, SiteFiles? site = null) => !File.Exists(path)
+        && (!Directory.Exists(path) || !Directory.EnumerateFileSystemEntries(path).Any(entry => !IsIgnored(entry, site ?? SiteFiles.Usual)));
 
     /// <inheritdoc cref="EmbeddedSessionStore.ChangePasswords"/>
     public void ChangePasswords(IReadOnlyList<string> passwords)
@@ -288,9 +289,9 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     }
 
     /// <summary>Removes the rights of other accounts from the folder and all its files. Earlier versions did not restrict them.</summary>
-    private void Restrict()
+    private void Restrict(SiteFiles site)
     {
-        (int restricted, bool isReadable) = PrivateFiles.RestrictAll(Path);
+        (int restricted, bool isReadable) = PrivateFiles.RestrictAll(Path, site);
         if (restricted > 0)
         {
             Log.AccessRemoved(logger, restricted, Path);
@@ -305,7 +306,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     }
 
     /// <summary>Throws if the folder has files and is not a store.</summary>
-    private static void RefuseForeign(string path)
+    private static void RefuseForeign(string path, SiteFiles site)
     {
         if (File.Exists(path))
         {
@@ -324,7 +325,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
                 $"{path}: is not a Holdfast store, or has lost its file {FormatFile.Name}. Nothing was changed. {StoreDamage.Remedy}");
         }
 
-        if (!ours && !IsAbsentOrEmpty(path))
+        if (!ours && !IsAbsentOrEmpty(path, site))
         {
             throw new StoreOpenException(Directory.EnumerateFileSystemEntries(path).Any(RedisFiles.IsData)
                 ? $"{path}: holds the data of Redis. Nothing was changed. {RedisFiles.Remedy}"
@@ -355,7 +356,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     private static string Sentence(string what, string? remedy) => remedy is null ? what : $"{what.TrimEnd('.')}. {remedy}";
 
-    private static bool IsIgnored(string entry) => Ignored.Contains(System.IO.Path.GetFileName(entry)) || RedisFiles.IsOfSite(entry);
+    private static bool IsIgnored(string entry, SiteFiles site) => Ignored.Contains(System.IO.Path.GetFileName(entry)) || site.Contains(entry);
 
     /// <summary>Creates and locks the folder.</summary>
     /// <param name="check">Throws if the folder cannot be used. Called again after the lock, because another process may have used the folder before.</param>

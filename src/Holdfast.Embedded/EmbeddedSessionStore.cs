@@ -130,7 +130,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     {
         (DataDirectory folder, RocksDatabase database) = DataDirectory.Open(
             options.Path, timeProvider, logger, options.History, createsSecret: options.ListsByDefault && options.ListingSecret.IsEmpty,
-            bound: options.MaxBytes > 0 ? options.MaxBytes : StoreBound.None, new(options.ValueSecrets, options.Passwords));
+            bound: options.MaxBytes > 0 ? options.MaxBytes : StoreBound.None, new(options.ValueSecrets, options.Passwords), options.Site);
         try
         {
             StoreBackup.RemoveLeftovers(folder.Path);

@@ -54,6 +54,9 @@ public sealed class EmbeddedStoreOptions
     /// <summary>Whether a new store without a <see cref="ListingSecret"/> gets an <see cref="Files.OwnSecret"/>.</summary>
     internal bool ListsByDefault { get; set; }
 
+    /// <summary>The files beside the store that are not its own.</summary>
+    internal Files.SiteFiles Site { get; set; } = Files.SiteFiles.Usual;
+
     /// <summary>The lines of <c>storage.secret_file</c>.</summary>
     internal IReadOnlyList<string> ValueSecrets { get; set; } = [];
 

@@ -10,8 +10,9 @@ public static class PrivateFiles
 
     /// <summary>Removes the rights of other accounts from a folder and all its files and folders.</summary>
     /// <param name="folder">Symbolic links in it are not followed.</param>
+    /// <param name="site">These keep their rights, and so does a folder that leads to the socket for clients.</param>
     /// <returns>How many files and folders had such rights, and whether every account can still read a file in it.</returns>
-    internal static (int Restricted, bool IsReadable) RestrictAll(string folder)
+    internal static (int Restricted, bool IsReadable) RestrictAll(string folder, SiteFiles site)
     {
         EnumerationOptions everything = new()
         {
@@ -23,10 +24,11 @@ public static class PrivateFiles
         int restricted = Directory
             .EnumerateFileSystemEntries(folder, "*", everything)
             .Where(IsOurs)
-            .Prepend(folder)
+            .Concat(site.HasSocketIn(folder) ? [] : [folder])
             .Count(system.Restrict);
         return (restricted, system.IsAnyReadableByAll(folder, Directory.GetFiles(folder, "*", everything).Where(IsOurs)));
 
-        static bool IsOurs(string entry) => !RedisFiles.IsOfSite(entry);
+        bool IsOurs(string entry) =>
+            !site.Contains(Path.Combine(folder, Path.GetRelativePath(folder, entry).Split(Path.DirectorySeparatorChar)[0]));
     }
 }

@@ -16,8 +16,4 @@ internal static class RedisFiles
 
     public static bool IsData(string entry) =>
         Path.GetExtension(entry) is ".rdb" or ".aof" || Path.GetFileName(entry) == "appendonlydir";
-
-    /// <summary>A site keeps these in the folder that it mounts for Redis.</summary>
-    public static bool IsOfSite(string entry) =>
-        Path.GetFileName(entry) is "redis.conf" or "valkey.conf" or ".gitkeep" or ".gitignore";
 }

@@ -151,6 +151,26 @@ public sealed class RedisCommandLineTests
         Assert.DoesNotContain("hunter2", check.Output + check.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_files_that_the_configuration_names_may_lie_in_the_folder_of_a_new_store()
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Combine("conf.d"));
+        folder.Write("conf.d/1.conf", "aclfile users\nlogfile out\npidfile pid\nunixsocket clients\n");
+        folder.Write("users", "user default on >hunter2 ~* &* +@all\n");
+        Array.ForEach(["out", "out.1.gz", "pid"], name => folder.Write(name, "of Redis"));
+        var file = folder.Write("main", $"dir {folder.Path}\nport 0\ninclude conf.d/*\n");
+
+        await using var server = Testing.HoldfastProcess.Start(folder.Path, ["serve", "--redis-server", file], ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
+        await Eventually.TrueAsync(() => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal), "the start");
+
+        Assert.False(server.HasExited, server.Error);
+        await using var client = await RedisSocket.ConnectAsync(new Uri($"unix://{folder.Combine("clients")}"));
+        Assert.Equal("+OK\r\n", await client.AskAsync("AUTH", "hunter2"));
+        Assert.Equal("+OK\r\n", await client.AskAsync("SET", "sess:1", "in"));
+        Assert.True(File.Exists(folder.Combine("FORMAT")));
+    }
+
     private static async Task<string[]> ReadSettingsAsync(RealRedis redis, string pattern)
     {
         var cli = await ForeignProgram.RunAsync(
