@@ -16,11 +16,16 @@ internal sealed class RedisTranslation
     private readonly RedisAccess _access;
     private readonly bool _isContainer;
 
+    /// <summary>Under systemd, Redis ignores <c>daemonize</c>.</summary>
+    private readonly bool _isSupervised;
+
+    /// <param name="hasServiceManager">Whether systemd waits for a message from this process.</param>
     /// <param name="isContainer">The images of Redis and Valkey have the protected mode off by default.</param>
-    public RedisTranslation(RedisLineReader read, bool isContainer)
+    public RedisTranslation(RedisLineReader read, bool isContainer, bool hasServiceManager = false)
     {
         (Errors, Warnings, _read, _isContainer) = ([.. read.Errors], [.. read.Warnings], read, isContainer);
         read.Lines.ForEach(line => _last[line.Name] = line);
+        _isSupervised = Has("supervised", "systemd") || (Has("supervised", "auto") && hasServiceManager);
         var password = _last.GetValueOrDefault("requirepass")?.Values is [[_, ..] text] ? text : null;
         _access = new(password, hasAllChannelsAtFirst: Has("acl-pubsub-default", "allchannels"));
         TranslateAll(read.Lines.Where(line => line.Name is "rename-command" or "user" || _last[line.Name] == line));
@@ -235,7 +240,7 @@ internal sealed class RedisTranslation
             "min-replicas-to-write" or "min-slaves-to-write" when !line.Is("0") => "use PostgreSQL with a synchronous standby",
             "cluster-enabled" when line.IsYes => RedisDirectives.AdviceFor(line.Name),
             "sentinel" => RedisDirectives.AdviceFor(line.Name),
-            "daemonize" when line.IsYes => "it stays in the foreground. Write 'daemonize no'",
+            "daemonize" when line.IsYes && !_isSupervised => "it stays in the foreground. Write 'daemonize no'",
             "loadmodule" => "it has no modules. Keep Redis for the data of that module",
             "preload-file" when !line.Is("") => "it cannot read the files of Redis. Remove this line, and move the sessions with move.from",
             "tls-port" when NeedsClientCertificate && !_last.ContainsKey("tls-ca-cert-file") =>
@@ -263,6 +268,7 @@ internal sealed class RedisTranslation
             "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
             "unixsocketgroup" => line.Is("") || !_last.ContainsKey("unixsocket") || Has("unixsocket", "") ? [] : [("redis.socket_group", line.Value)],
             "dir" => _read.Folder == "" ? [] : [("storage.embedded.path", _read.Folder)],
+            "supervised" when _isSupervised => [],
             "timeout" => [("redis.idle_timeout", line.Value)],
             "maxclients" => [("limits.max_connections", line.Value), ("limits.max_connections_per_client", line.Value)],
             "databases" => int.TryParse(line.Value, CultureInfo.InvariantCulture, out var count) && count is > 0 and <= 16

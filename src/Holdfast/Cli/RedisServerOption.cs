@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Configuration;
+using Holdfast.Hosting;
 
 namespace Holdfast.Cli;
 
@@ -36,7 +37,8 @@ internal static class RedisServerOption
                     [.. given.Tokens.Select(token => token.Value is [Shield, .. var argument] ? argument : token.Value)],
                     s_input
                 ),
-                isContainer
+                isContainer,
+                hasServiceManager: ServiceManager.Find() is not null
             )
             {
                 // A service with its own working_dir has its volume there. In /data, its sessions would end with the container.

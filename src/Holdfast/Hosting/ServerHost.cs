@@ -60,6 +60,7 @@ internal sealed class ServerHost : IAsyncDisposable
     {
         InheritedSockets.FindUnused(bound).ToList().ForEach(unused => Logger.UnusedSocket(unused.ToString()!));
         StoredSockets.Current?.HandOver(Logger);
+        _ = ServiceManager.Find()?.NotifyReady(); // HandOver logs a manager that cannot be reached
         _loops = new(Meters, _time, Logger);
         Repeat("log", TimeSpan.FromSeconds(1), Log.Summarise);
     }

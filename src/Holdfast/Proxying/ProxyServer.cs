@@ -105,7 +105,6 @@ internal sealed class ProxyServer : IAsyncDisposable
         );
         _admin.SetResult(endpoints.HandleAsync);
         _host.NoteServing(_listeners.EndPoints);
-        _ = ServiceManager.Find()?.NotifyReady(); // NoteServing logs a manager that cannot be reached
         _logger.Proxying(
             string.Join(" and ", addresses),
             string.Join(", ", _options.Proxy.To),

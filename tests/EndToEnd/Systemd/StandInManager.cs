@@ -57,6 +57,11 @@ internal sealed partial class StandInManager : IServiceManager
         _process = null;
         while (Receive() is var (lines, descriptor))
         {
+            if (lines is ["READY=1"])
+            {
+                continue;
+            }
+
             string name = Assert.Single(lines, line => line.StartsWith("FDNAME=", StringComparison.Ordinal))["FDNAME=".Length..];
             Assert.Matches("^[ -9;-~]{1,255}$", name); // systemd ignores any other name
             if (lines.Contains("FDSTOREREMOVE=1"))

@@ -32,6 +32,7 @@ public sealed class RedisTranslationTests
     [InlineData("--user default on #hunter2 ~* +@all", "64 hexadecimal")]
     [InlineData("--requirepass hunter2 --user default off", "no user can log in")]
     [InlineData("--aclfile /hunter2/none", "is missing")]
+    [InlineData("--daemonize yes --supervised auto", "stays in the foreground")]
     [InlineData("--cluster-enabled yes", "no Redis Cluster")]
     [InlineData("--rename-command hunter2", "its new name")]
     [InlineData("--tls-port 6380", "tls-ca-cert-file")]
