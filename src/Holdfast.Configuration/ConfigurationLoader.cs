@@ -32,6 +32,9 @@ internal sealed record LoadedConfiguration(
     /// <summary>Why no server may start. Other commands ignore this reason, because they may run without the server's options and variables.</summary>
     public string? ListenerError { get; init; }
 
+    /// <summary>The errors that stop a command, by what it needs.</summary>
+    public required Func<ConfigurationUse, IReadOnlyList<string>> ErrorsFor { get; init; }
+
     public SettingSource SourceOf(string path) => Sources.GetValueOrDefault(path, SettingSource.Default);
 }
 
@@ -45,7 +48,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
     private const int MaxErrors = 100;
 
     private readonly HoldfastOptions _options = new();
-    private readonly List<(int Line, string Text)> _errors = [];
+    private readonly List<(int Line, string Text, ConfigurationUse Stops)> _errors = [];
     private readonly List<string> _warnings = [];
     private readonly Dictionary<string, SettingSource> _sources = new(StringComparer.Ordinal);
     private readonly HashSet<string> _invalid = new(StringComparer.Ordinal);
@@ -117,10 +120,10 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         loader._options.Move.ReadPassword = loader._options.ReaderOf("move.password");
         loader._options.Move.ReadSentinelPassword = loader._options.ReaderOf("move.sentinel_password");
         loader.CheckRules();
-        var errors = loader._errors.OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text);
         var warnings = ConfigurationWarnings.Find(loader._options, loader._written).Concat(loader._warnings).Take(MaxErrors);
-        return new LoadedConfiguration(loader._options, [.. errors], [.. warnings], loader._sources)
+        return new LoadedConfiguration(loader._options, loader.ListErrors(ConfigurationUse.Serve), [.. warnings], loader._sources)
         {
+            ErrorsFor = loader.ListErrors,
             OutOfReach = loader._outOfReach,
             ListenerError = ProtectedMode.FindError(loader._options, loader._outOfReach.Contains("redis.password_file")) is { } exposed
                 ? $"{loader._sources["redis.listen_address"].Place}: redis.listen_address: {exposed}"
@@ -286,7 +289,7 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         }
 
         _invalid.Add(setting.Path);
-        AddError(source, setting.Path, problem);
+        AddError(source, setting.Path, problem, setting.Secret is null ? ConfigurationUse.FindServer : ConfigurationUse.OpenStorage);
         return false;
     }
 
@@ -359,17 +362,21 @@ internal sealed class ConfigurationLoader(string file, IReadOnlyDictionary<strin
         foreach (var (paths, message) in broken.Where(error => !error.Paths.Any(_invalid.Contains)))
         {
             var path = paths.FirstOrDefault(path => _sources.TryGetValue(path, out var source) && source.IsExplicit) ?? paths[0];
-            AddError(_sources.GetValueOrDefault(path, SettingSource.Default), path, message);
+            AddError(_sources.GetValueOrDefault(path, SettingSource.Default), path, message, ConfigurationRules.FirstUseOf(path));
         }
     }
 
-    private void AddError(SettingSource source, string key, string message) => AddError(source.Line, $"{source.Place}: {key}: {message}");
+    private List<string> ListErrors(ConfigurationUse use) =>
+        [.. _errors.Where(error => error.Stops <= use).OrderBy(error => error.Line).Take(MaxErrors).Select(error => error.Text)];
 
-    private void AddError(int line, string text)
+    private void AddError(SettingSource source, string key, string message, ConfigurationUse stops = ConfigurationUse.FindServer) =>
+        AddError(source.Line, $"{source.Place}: {key}: {message}", stops);
+
+    private void AddError(int line, string text, ConfigurationUse stops = ConfigurationUse.FindServer)
     {
         if (_errors.Count <= MaxErrors)
         {
-            _errors.Add((line, text));
+            _errors.Add((line, text, stops));
         }
     }
 }

@@ -194,6 +194,10 @@ internal static class ConfigurationRules
         bool IsSet(string path) => Settings.ByPath[path].Show(options) is not null || unread.Contains(path);
     }
 
+    /// <summary>The first use that a broken rule about this setting stops.</summary>
+    public static ConfigurationUse FirstUseOf(string path) =>
+        path.Split('.')[0] is "storage" or "postgres" or "cassandra" or "move" ? ConfigurationUse.OpenStorage : ConfigurationUse.Serve;
+
     private static string? FindUrlProblem(StorageOptions storage, bool isSet)
     {
         if (storage.Postgres.Url is not { } url)

@@ -120,7 +120,7 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
             return new(admin);
         }
 
-        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false) is not { Options: var options } configuration)
+        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false, use: ConfigurationUse.FindServer) is not { Options: var options } configuration)
         {
             return null;
         }

@@ -72,15 +72,12 @@ internal static class ConfigCommand
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
     /// missing.</param>
     /// <param name="arguments">Settings that the command takes as arguments.</param>
-    /// <param name="checksListeners">
-    /// True for a command that starts or checks a server. Any other lacks the server's options, such as <c>--container</c>.
-    /// </param>
     public static LoadedConfiguration? Load(
         Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
-        bool checksListeners = false)
+        ConfigurationUse use = ConfigurationUse.OpenStorage)
     {
         var configuration = Read(parsed, needsSecrets, arguments);
-        return Report(terminal.Messages, configuration, checksListeners) ? configuration : null;
+        return Report(terminal.Messages, configuration, use) ? configuration : null;
     }
 
     /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
@@ -100,7 +97,7 @@ internal static class ConfigCommand
 
     /// <summary>Reports the warnings and errors of a configuration and of its access file. Returns false if there are errors.</summary>
     public static bool CheckToServe(IMessages messages, LoadedConfiguration configuration) =>
-        Report(messages, configuration, checksListeners: true) && CheckAccessFile(messages, configuration);
+        Report(messages, configuration, ConfigurationUse.Serve) && CheckAccessFile(messages, configuration);
 
     /// <summary>An operator may have put a password into the file, and believe that the server asks for it.</summary>
     public static void WarnOfUnreadFile(Terminal terminal, ParseResult parsed)
@@ -146,17 +143,19 @@ internal static class ConfigCommand
         }
 
         var configuration = Read(parsed, needsSecrets: false, moreVariables: variables);
-        return Report(terminal.Messages, configuration, checksListeners: true) ? configuration : null;
+        return Report(terminal.Messages, configuration, ConfigurationUse.Serve) ? configuration : null;
     }
 
-    private static bool Report(IMessages messages, LoadedConfiguration configuration, bool checksListeners)
+    private static bool Report(IMessages messages, LoadedConfiguration configuration, ConfigurationUse use)
     {
-        if (configuration.Errors.Count > 0)
+        var errors = configuration.ErrorsFor(use);
+        if (errors.Count > 0 || use == ConfigurationUse.FindServer)
         {
-            messages.ListErrors(configuration.Errors);
-            return false;
+            messages.ListErrors(errors);
+            return errors.Count == 0;
         }
 
+        var checksListeners = use == ConfigurationUse.Serve;
         if (checksListeners && configuration.ListenerError is { } error)
         {
             messages.ListErrors([error]);

@@ -22,7 +22,7 @@ internal static class ProxyCommand
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
     {
         StoredSockets.TakeOver();
-        if (ConfigCommand.Load(terminal, parsed, checksListeners: true) is not { Options: var options })
+        if (ConfigCommand.Load(terminal, parsed, use: ConfigurationUse.Serve) is not { Options: var options })
         {
             return ExitCode.BadConfiguration;
         }

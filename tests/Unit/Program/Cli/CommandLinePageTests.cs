@@ -53,6 +53,7 @@ public sealed class CommandLinePageTests
             Commands such as `status` and `backup` talk to a running server. To let them find it, pass the same `--port`, `--data` or `--config`
             that you gave to `serve`. They connect to the server's `admin.socket`, by default `PORT.sock` in `/run/holdfast` or
             `~/.local/share/holdfast`. If that fails, commands that change nothing use the admin port.
+            They need neither the other flags of `serve` nor the server's secrets, and print no warnings about the file.
 
             Each command below lists which of these *common options* it accepts.
 
