@@ -330,7 +330,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
             throw new StoreOpenException(Directory.EnumerateFileSystemEntries(path).Any(RedisFiles.IsData)
                 ? $"{path}: holds the data of Redis. Nothing was changed. {RedisFiles.Remedy}"
                 : $"{path}: holds other files and is not a Holdfast store. Nothing was changed. "
-                + "Name an empty or absent folder in storage.embedded.path.");
+                + "Name an empty or absent folder in storage.embedded.path, or in 'dir' of a redis.conf. In a container, mount a new volume there.");
         }
     }
 

@@ -12,6 +12,10 @@ public sealed class IoErrorAdviceTests
     [InlineData("IO error: While open a file for appending: db/MANIFEST-000008: Read-only file system", "read-only")]
     [InlineData("IO error: While opening a file for sequentially reading: db/MANIFEST-000004: Permission denied", "chown")]
     [InlineData("Corruption: Can't access /000009.sst: IO error: While open a file for random read: db/000009.sst: Too many open files", "LimitNOFILE")]
+    [InlineData("Read-only file system : '/data/LOCK'", "without ':ro' or 'readOnly: true'")]
+    [InlineData("Read-only file system : '/srv/sessions/LOCK'", "ReadWritePaths=")]
+    [InlineData("Access to the path '/data/LOCK' is denied. (Permission denied)", "on the host")]
+    [InlineData("Too many open files : '/data/LOCK'", "--ulimit nofile")]
     [InlineData("IO error: While lock file: db/LOCK: Resource temporarily unavailable", "Another process")]
     public void The_machine_refused(string message, string advice) =>
         Assert.Contains(advice, IoErrorAdvice.RemedyFor(message), StringComparison.Ordinal);
