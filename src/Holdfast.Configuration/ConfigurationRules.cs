@@ -22,6 +22,11 @@ internal static class ConfigurationRules
             options.Storage.Engine = StorageEngine.Cassandra;
         }
 
+        if (options.Cassandra is not null && sources.TryAdd("service_name", SettingSource.Follows("cassandra")))
+        {
+            options.Service.ServiceName = ServiceOptions.NameOfKask;
+        }
+
         if (options.Storage.Engine == StorageEngine.Cassandra)
         {
             options.Cassandra ??= new CassandraOptions();

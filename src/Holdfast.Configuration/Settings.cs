@@ -39,7 +39,7 @@ internal static class Settings
     private static IEnumerable<Setting> KaskKeys() =>
     [
         Create("service_name", Text("a name", text => text.Length > 0), o => ref o.Service.ServiceName,
-            "The value of the field `appname` in every log line. Without a configuration file, the default is `holdfast`."),
+            "The value of the field `appname` in every log line. With Kask's command line, or with a file and settings for `cassandra`, the default is `kask`."),
         Create("base_uri", Text("a path of printable ASCII without '?', '#' or spaces", IsPath),
             o => o.Service.BaseUri, (o, v) => o.Service.BaseUri = WithSlashes(v),
             "The start of each session's URL, before the key. Missing slashes at its ends are added. If you do not set it, Kask's path `/v1/` works too."),

@@ -4,9 +4,12 @@ namespace Holdfast.Configuration;
 
 internal sealed class ServiceOptions
 {
+    /// <summary>The default of <see cref="ServiceName"/> where Holdfast takes Kask's place. The filters of its log expect it.</summary>
+    public const string NameOfKask = "kask";
+
     private string? _baseUri;
 
-    public string ServiceName = "kask";
+    public string ServiceName = "holdfast";
 
     /// <summary>Starts and ends with a slash.</summary>
     public string BaseUri

@@ -15,6 +15,14 @@ internal static class KaskCommandLine
     public static ParseResult Parse(Terminal terminal, string file) =>
         ServeCommand.Create(terminal, replacesKask: true).Parse([$"--config={file}"]);
 
+    /// <summary>Sets what differs from <c>serve</c>.</summary>
+    public static void Apply(LoadedConfiguration configuration)
+    {
+        var service = configuration.Options.Service;
+        service.ReplacesKask = true;
+        service.ServiceName = configuration.SourceOf("service_name").IsExplicit ? service.ServiceName : ServiceOptions.NameOfKask;
+    }
+
     /// <summary>
     /// Kask reads a file without the section <c>cassandra</c> as a cluster on localhost. Holdfast would give each pod a store of
     /// its own, and users would be logged out whenever they reach another pod.

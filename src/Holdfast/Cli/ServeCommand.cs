@@ -30,7 +30,11 @@ internal static class ServeCommand
         ConfigCommand.WarnOfUnreadFile(terminal, parsed);
         var configuration = ConfigCommand.Read(parsed);
         var (options, clock) = (configuration.Options, TimeProvider.System);
-        options.Service.ReplacesKask = replacesKask;
+        if (replacesKask)
+        {
+            KaskCommandLine.Apply(configuration);
+        }
+
         var messages = replacesKask ? JsonMessages.TakeOver(terminal, options.Service.ServiceName, clock) : terminal.Messages;
         if (!ConfigCommand.CheckToServe(messages, configuration))
         {

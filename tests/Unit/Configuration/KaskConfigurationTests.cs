@@ -16,7 +16,6 @@ public sealed class KaskConfigurationTests
     {
         var options = Reading.Options("");
 
-        Assert.Equal("kask", options.Service.ServiceName);
         Assert.Equal("/sessions/v1/", options.Service.BaseUri);
         Assert.True(options.Service.AcceptsKaskPath);
         Assert.Equal("localhost", options.Service.ListenAddress);
@@ -26,6 +25,23 @@ public sealed class KaskConfigurationTests
         Assert.Null(options.Service.TlsCertificatePath);
         Assert.Null(options.Cassandra);
         Assert.Equal(StorageEngine.Embedded, options.Storage.Engine);
+    }
+
+    [Theory]
+    [InlineData("", false, "holdfast")]
+    [InlineData("redis.listen_port: 6379", false, "holdfast")]
+    [InlineData("cassandra: {hosts: [a]}", false, "kask")]
+    [InlineData("storage.engine: embedded", true, "kask")]
+    [InlineData("{service_name: own, cassandra: {hosts: [a]}}", true, "own")]
+    public void The_log_has_Kasks_name_only_with_its_file_or_its_command_line(string yaml, bool isKasksLine, string name)
+    {
+        var configuration = Reading.Load(yaml);
+        if (isKasksLine)
+        {
+            Holdfast.Cli.KaskCommandLine.Apply(configuration);
+        }
+
+        Assert.Equal(name, configuration.Options.Service.ServiceName);
     }
 
     [Fact]
