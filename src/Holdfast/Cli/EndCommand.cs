@@ -91,9 +91,21 @@ internal static partial class EndCommand
                 var found = question.MayBeAsked
                     ? await RunAsync(terminal, listener, request with { Ends = false }, cancellation)
                     : null;
-                return found is not null && await question.FindObjectionAsync(found, cancellation) is { } objection
-                    ? terminal.Fail(objection, ExitCode.Failure)
-                    : Report(terminal, request, await RunAsync(terminal, listener, request, cancellation));
+                if (found is not null && await question.FindObjectionAsync(found, cancellation) is { } objection)
+                {
+                    return terminal.Fail(objection, ExitCode.Failure);
+                }
+
+                var (total, mayHaveMissed) = await EndPasses.RunAsync(request, pass =>
+                {
+                    if (pass > 1)
+                    {
+                        terminal.Error.WriteLine("searching again, in case a session has got a new id meanwhile");
+                    }
+
+                    return RunAsync(terminal, listener, request, cancellation);
+                });
+                return Report(terminal, request, total, mayHaveMissed);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
@@ -152,7 +164,7 @@ internal static partial class EndCommand
     }
 
     /// <summary>A script must not take a miss or an incomplete search for a logout.</summary>
-    private static int Report(Terminal terminal, EndRequest request, EndStep total)
+    private static int Report(Terminal terminal, EndRequest request, EndStep total, bool mayHaveMissed)
     {
         terminal.Output.WriteLine(
             Describe(request, total) + (request.Ends || total.Matched == 0 ? "" : ". Nothing was ended: add --yes")
@@ -166,6 +178,9 @@ internal static partial class EndCommand
 
         string?[] gaps =
         [
+            mayHaveMissed
+                ? $"each of {EndPasses.MaxPasses} searches has found more sessions. Stop the user from logging in, and run the command again."
+                : null,
             total.Unlisted == 0
                 ? null
                 : $"could not see {ListingFindings.Keys(total.Unlisted)} without a stored name. Each becomes listable at its next use.",
