@@ -152,12 +152,17 @@ internal sealed class RedisTranslation
     /// <summary>The files that may lie in <c>dir</c>. The admin socket does if that is the user's home, as on Debian.</summary>
     private IEnumerable<string> ListFiles(HoldfastOptions options) =>
         _last
-            .Values.Where(line => line.Name is "aclfile" or "logfile" or "pidfile" or "tls-ca-cert-dir" || line.Name.EndsWith("-file", StringComparison.Ordinal))
+            .Values.Where(line =>
+                line.Name is "aclfile" or "logfile" or "pidfile" or "tls-ca-cert-dir"
+                || line.Name.EndsWith("-file", StringComparison.Ordinal)
+            )
             .SelectMany(line => line.Values)
             .Where(path => path != "" && !path.Contains('\0', StringComparison.Ordinal))
             .Select(path => Path.Combine(_read.Folder, path))
             .Concat(_read.Files)
-            .Concat(options.Admin.Socket is { } socket ? [socket] : Platform.Current.DefaultSocketPaths(options.Service.ListenPort));
+            .Concat(
+                options.Admin.Socket is { } socket ? [socket] : Platform.Current.DefaultSocketPaths(options.Service.ListenPort)
+            );
 
     private void TranslateAll(IEnumerable<RedisLine> lines)
     {
@@ -242,7 +247,8 @@ internal sealed class RedisTranslation
             "sentinel" => RedisDirectives.AdviceFor(line.Name),
             "daemonize" when line.IsYes && !_isSupervised => "it stays in the foreground. Write 'daemonize no'",
             "loadmodule" => "it has no modules. Keep Redis for the data of that module",
-            "preload-file" when !line.Is("") => "it cannot read the files of Redis. Remove this line, and move the sessions with move.from",
+            "preload-file" when !line.Is("") =>
+                "it cannot read the files of Redis. Remove this line, and move the sessions with move.from",
             "tls-port" when NeedsClientCertificate && !_last.ContainsKey("tls-ca-cert-file") =>
                 "client certificates need tls-ca-cert-file. Set that, or 'tls-auth-clients no'",
             "tls-port" when NeedsClientCertificate && !Has("port", "0") =>
@@ -266,7 +272,9 @@ internal sealed class RedisTranslation
             "protected-mode" => [("redis.protected_mode", line.IsYes ? "true" : "false")],
             "unixsocket" => line.Is("") ? [] : [("redis.socket", RedisPaths.Combine(_read.Folder, line.Value))],
             "unixsocketperm" => line.Value.TrimStart('0') is [_, ..] mode ? [("redis.socket_mode", mode.PadLeft(3, '0'))] : [],
-            "unixsocketgroup" => line.Is("") || !_last.ContainsKey("unixsocket") || Has("unixsocket", "") ? [] : [("redis.socket_group", line.Value)],
+            "unixsocketgroup" => line.Is("") || !_last.ContainsKey("unixsocket") || Has("unixsocket", "")
+                ? []
+                : [("redis.socket_group", line.Value)],
             "dir" => _read.Folder == "" ? [] : [("storage.embedded.path", _read.Folder)],
             "supervised" when _isSupervised => [],
             "timeout" => [("redis.idle_timeout", line.Value)],

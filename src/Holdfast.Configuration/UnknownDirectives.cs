@@ -15,7 +15,8 @@ internal static class UnknownDirectives
         require restrict role secret secur ssl tls token user whitelist
         """.ReplaceLineEndings(" ").Split(' ');
 
-    private static readonly string[] s_ownOptions = "config container data framework from http listen listing postgres redis".Split(' ');
+    private static readonly string[] s_ownOptions =
+        "config container data framework from http listen listing postgres redis".Split(' ');
 
     /// <summary>Returns why Holdfast may not ignore the line, or null. The text never repeats the name, which may be a part of a password.</summary>
     public static string? FindObjection(RedisLine line) =>

@@ -31,7 +31,11 @@ internal sealed record SiteFiles(IReadOnlyList<string> Named, string? Socket = n
         && !RedisFiles.IsData(entry)
         && (
             s_usual.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(entry), ignoreCase: false))
-            || Named.Append(Socket).OfType<string>().Select(Path.GetFullPath).Any(path => IsWithin(path, entry) || IsRotated(entry, path))
+            || Named
+                .Append(Socket)
+                .OfType<string>()
+                .Select(Path.GetFullPath)
+                .Any(path => IsWithin(path, entry) || IsRotated(entry, path))
         );
 
     /// <summary>Whether clients must pass through a folder to reach the socket.</summary>
@@ -43,7 +47,8 @@ internal sealed record SiteFiles(IReadOnlyList<string> Named, string? Socket = n
         || entry == ListFiles.FolderIn(Path.GetDirectoryName(entry)!);
 
     private static bool IsWithin(string path, string entry) =>
-        path == entry || path.StartsWith(Path.TrimEndingDirectorySeparator(entry) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+        path == entry
+        || path.StartsWith(Path.TrimEndingDirectorySeparator(entry) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     /// <summary>logrotate appends a number or a date to the name of a log.</summary>
     private static bool IsRotated(string entry, string path) =>

@@ -15,8 +15,18 @@ public sealed class CompletedFileTests : IDisposable
     {
         _folder.Write("f.yaml", "http.enabled: false\nadmin.listen_port: 0\nredis.password_file: password\n");
         _folder.Write("password", "hunter2\n");
-        await using var server = HoldfastProcess.StartWithDefaults(_folder.Path, "serve", "--config", "f.yaml", "--redis", "./redis.sock");
-        await Eventually.TrueAsync(() => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal), "the start");
+        await using var server = HoldfastProcess.StartWithDefaults(
+            _folder.Path,
+            "serve",
+            "--config",
+            "f.yaml",
+            "--redis",
+            "./redis.sock"
+        );
+        await Eventually.TrueAsync(
+            () => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal),
+            "the start"
+        );
         Assert.False(server.HasExited, server.Error);
 
         await SucceedAsync("backup", "copy");

@@ -75,7 +75,10 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         string[] search = ["--starting-with", "secret:", "--containing", ";user=17;"];
 
         Assert.Contains("found 51 sessions among 1,203 keys", await EndAsync(store.Process, 0, search));
-        Assert.Matches("(?s)^(?=.*ended 51 sessions among 1,203 keys)(?=.*searching again)", await EndAsync(store.Process, 0, [.. search, "--yes"]));
+        Assert.Matches(
+            "(?s)^(?=.*ended 51 sessions among 1,203 keys)(?=.*searching again)",
+            await EndAsync(store.Process, 0, [.. search, "--yes"])
+        );
 
         Assert.Contains("nothing matches", await EndAsync(store.Process, 1, search));
         Assert.Contains(

@@ -20,18 +20,34 @@ public sealed class SupervisedTests
 
         await using var server = Testing.HoldfastProcess.Start(
             folder.Path,
-            ["serve", "--redis-server", "--port", "0", "--unixsocket", socket, "--supervised", supervised, "--daemonize", daemonize],
+            [
+                "serve",
+                "--redis-server",
+                "--port",
+                "0",
+                "--unixsocket",
+                socket,
+                "--supervised",
+                supervised,
+                "--daemonize",
+                daemonize,
+            ],
             ("NOTIFY_SOCKET", folder.Combine("notify")),
             ("HOLDFAST__ADMIN__LISTEN_PORT", "0")
         );
-        await Eventually.TrueAsync(() => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal), "the start");
+        await Eventually.TrueAsync(
+            () => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal),
+            "the start"
+        );
 
         Assert.False(server.HasExited, server.Error);
         List<string> messages = [];
         var buffer = new byte[4096];
         while (manager.Available > 0)
         {
-            messages.Add(Encoding.ASCII.GetString(buffer, 0, await manager.ReceiveAsync(buffer, TestContext.Current.CancellationToken)));
+            messages.Add(
+                Encoding.ASCII.GetString(buffer, 0, await manager.ReceiveAsync(buffer, TestContext.Current.CancellationToken))
+            );
         }
 
         Assert.Contains("READY=1", messages);

@@ -88,7 +88,10 @@ public sealed class HardenedConfigurationTests
         using var redis = await RealRedis.StartAsync(flags);
         await using var client = await RedisSocket.ConnectAsync(redis.Address);
 
-        var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(folder.Path, ["config", "check", "--redis-server", .. flags]);
+        var (exitCode, _, error) = await Testing.HoldfastProcess.RunAsync(
+            folder.Path,
+            ["config", "check", "--redis-server", .. flags]
+        );
 
         Assert.Equal("+OK\r\n", await client.AskAsync("SET", "sess:1", "in"));
         Assert.Equal(78, exitCode);

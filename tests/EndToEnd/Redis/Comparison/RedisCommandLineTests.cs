@@ -161,8 +161,15 @@ public sealed class RedisCommandLineTests
         Array.ForEach(["out", "out.1.gz", "pid"], name => folder.Write(name, "of Redis"));
         var file = folder.Write("main", $"dir {folder.Path}\nport 0\ninclude conf.d/*\n");
 
-        await using var server = Testing.HoldfastProcess.Start(folder.Path, ["serve", "--redis-server", file], ("HOLDFAST__ADMIN__LISTEN_PORT", "0"));
-        await Eventually.TrueAsync(() => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal), "the start");
+        await using var server = Testing.HoldfastProcess.Start(
+            folder.Path,
+            ["serve", "--redis-server", file],
+            ("HOLDFAST__ADMIN__LISTEN_PORT", "0")
+        );
+        await Eventually.TrueAsync(
+            () => server.HasExited || server.Error.Contains("Ctrl+C", StringComparison.Ordinal),
+            "the start"
+        );
 
         Assert.False(server.HasExited, server.Error);
         await using var client = await RedisSocket.ConnectAsync(new Uri($"unix://{folder.Combine("clients")}"));

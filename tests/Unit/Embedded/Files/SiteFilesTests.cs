@@ -53,7 +53,9 @@ public sealed class SiteFilesTests : IDisposable
     }
 
     private EmbeddedSessionStore Open(string? named) =>
-        _folder.Open(change: options => options.Site = named is null ? SiteFiles.Usual : new([Path.Combine(_folder.Data, named)]));
+        _folder.Open(change: options =>
+            options.Site = named is null ? SiteFiles.Usual : new([Path.Combine(_folder.Data, named)])
+        );
 
     private string Write(string file)
     {

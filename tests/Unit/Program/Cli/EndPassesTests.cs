@@ -26,7 +26,9 @@ public sealed class EndPassesTests
     [Fact]
     public async Task A_count_and_a_search_by_prefix_run_once()
     {
-        foreach (var request in (EndRequest[])[s_ofUser with { Ends = false }, s_ofUser with { Attribute = null, Prefix = "sess:" }])
+        foreach (
+            var request in (EndRequest[])[s_ofUser with { Ends = false }, s_ofUser with { Attribute = null, Prefix = "sess:" }]
+        )
         {
             var (total, mayHaveMissed) = await EndPasses.RunAsync(request, _ => Found(2));
 
@@ -34,5 +36,6 @@ public sealed class EndPassesTests
         }
     }
 
-    private static Task<EndStep> Found(int matches) => Task.FromResult(new EndStep(100, matches, 0, 0, Next: null, StopsSaves: true));
+    private static Task<EndStep> Found(int matches) =>
+        Task.FromResult(new EndStep(100, matches, 0, 0, Next: null, StopsSaves: true));
 }
