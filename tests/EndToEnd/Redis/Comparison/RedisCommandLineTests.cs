@@ -78,11 +78,11 @@ public sealed class RedisCommandLineTests
             "the start"
         );
         Assert.False(server.HasExited, server.Error);
-        await using var client = await RedisSocket.ConnectAsync(new Uri($"redis://127.0.0.1:{port}"));
         using HttpClient http = new();
 
         var status = await http.GetStringAsync($"http://127.0.0.1:{admin}/admin/status", TestContext.Current.CancellationToken);
 
+        await using var client = await RedisSocket.ConnectAsync(new Uri($"redis://127.0.0.1:{port}"));
         Assert.StartsWith(reply, await client.AskAsync("PING"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", await client.AskAsync("AUTH", "default", "@hunter2"));
         Assert.All([status, server.Error], text =>
