@@ -42,7 +42,11 @@ internal sealed record SiteFiles(IReadOnlyList<string> Named, string? Socket = n
 
     /// <summary>The store deletes or fills these folders, so no file of the site is safe in them.</summary>
     private static bool IsFolderOfStore(string entry) =>
-        Path.GetFileName(entry).ToLowerInvariant() is DataDirectory.DatabaseName or DataDirectory.JournalName or "logouts" or "db";
+        Path.GetFileName(entry).ToLowerInvariant()
+            is DataDirectory.DatabaseName
+                or DataDirectory.JournalName
+                or "logouts"
+                or "db";
 
     private static bool IsWithin(string path, string entry) =>
         path == entry
