@@ -29,6 +29,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     private readonly CommitBatch _batch;
     private readonly CommitThread _commitThread;
     private readonly JournalSyncer? _syncer;
+    private readonly SpaceReclaimer _reclaimer;
     private readonly ExpiryThread _expiry;
     private readonly StoreMetrics _metrics;
     private readonly TimeProvider _time;
@@ -76,6 +77,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         {
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file
             RepairedCollections = folder.RepairedCollections,
+            IsShortOfSpace = () => _space.IsShort,
             ExpiredKeys = () => tally.Total,
             FindsExpiredByCounting = true,
         };
@@ -113,8 +115,8 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         }
 
         HistoryRoom history = new(folder.Clock, () => Room.BytesForValues, TableBytes, logger);
-        SpaceReclaimer reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
-        _expiry = new ExpiryThread(folder.Clock, reclaimer, () => notes.Sync(NowMs), logger);
+        _reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
+        _expiry = new ExpiryThread(folder.Clock, _reclaimer, () => notes.Sync(NowMs), logger);
         _expiry.Start();
         _commitThread.Start();
     }
@@ -226,7 +228,13 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
     internal LogoutList Logouts => _directory.Logouts;
 
     /// <summary>True while a shortage of space is the only problem of writes, and still spares the existing keys.</summary>
-    internal bool RefusesOnlyNewKeys => _space.Shortage == Shortage.NewKeys && !_commitThread.IsFailing;
+    internal bool SparesExistingKeys => _space is { IsShort: true, RefusesValues: false } && !_commitThread.IsFailing;
+
+    /// <inheritdoc cref="DiskSpaceMonitor.FurtherRefusals"/>
+    internal string? FurtherRefusals => _space.FurtherRefusals;
+
+    /// <inheritdoc cref="SpaceReclaimer.Contents"/>
+    internal string? Contents => _reclaimer.Contents;
 
     /// <summary>When the backup was made from which this store was restored; null if it was not.</summary>
     internal DateTimeOffset? RestoredBackupTime { get; }

@@ -92,6 +92,9 @@ internal static partial class Log
         "Existing sessions have no room either: they are neither saved nor renewed, so active users expire. Reads and deletes go on")]
     public static partial void NoRoomForSessions(ILogger logger);
 
+    [LoggerMessage(250, LogLevel.Warning, "Space is shorter still, so the store now also refuses {Writes}. 'holdfast status' says what fills it")]
+    public static partial void MoreRefused(ILogger logger, string writes);
+
     [LoggerMessage(201, LogLevel.Information, "Free space is back ({FreeBytes} bytes): new values are taken again")]
     public static partial void SpaceBack(ILogger logger, long freeBytes);
 

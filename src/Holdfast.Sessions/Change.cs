@@ -88,6 +88,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a put or a renewal whose value is a session. A store that seals its values notes that beside the seal.</summary>
     internal bool IsSession { get; init; }
 
+    /// <summary>True for the put of a session that has a user, or of a lock. It is set only while <see cref="StoreState.IsShortOfSpace"/>.</summary>
+    internal bool IsNeededByUser { get; init; }
+
     /// <summary>True for a put whose value is certainly no session, and gets one of the <see cref="ValueSecrets"/>.</summary>
     internal bool NeedsSecret { get; init; }
 

@@ -20,6 +20,9 @@ internal sealed record StoreState
     /// <summary>True if the loss of one machine would explain why the storage does not answer.</summary>
     public Func<bool> MayLackOneMachine { get; init; } = static () => false;
 
+    /// <summary>True while the store has so little room that it prefers the changes with <see cref="Change.IsNeededByUser"/>.</summary>
+    public Func<bool> IsShortOfSpace { get; init; } = static () => false;
+
     /// <summary>Whether a standby may have answered a read since a time. A failover can lose what such a read has seen.</summary>
     public Func<long, bool> HasReadStandbySince { get; init; } = static _ => false;
 

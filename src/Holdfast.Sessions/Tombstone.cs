@@ -44,6 +44,9 @@ internal readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs =
     /// <summary>The size of a stored final tombstone: its kind and two numbers.</summary>
     public const int MostFinalBytes = 1 + (2 * sizeof(long));
 
+    /// <summary>The size of any other stored tombstone: its kind and three numbers.</summary>
+    public const int TimedBytes = 1 + (3 * sizeof(long));
+
     /// <summary>For a final tombstone: when the next session was first saved under the same id; 0 if none was.</summary>
     public long ReusedAtMs
     {

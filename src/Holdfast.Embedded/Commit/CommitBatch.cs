@@ -40,9 +40,6 @@ internal sealed class CommitBatch(
 
     public required ValueSecrets Secrets { private get; init; }
 
-    /// <inheritdoc cref="DiskSpaceMonitor.IsAtBound"/>
-    public bool IsAtBound { get; set; }
-
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
 
@@ -55,12 +52,12 @@ internal sealed class CommitBatch(
 
     /// <summary>Adds all changes of a request, or none. Returns the request's result if the commit succeeds.</summary>
     /// <param name="request">Its keys and values must not change before <see cref="Finish"/>.</param>
-    public WriteResult Add(WriteRequest request, long nowMs, Shortage shortage)
+    public WriteResult Add(WriteRequest request, long nowMs, DiskSpaceMonitor space)
     {
         LastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
         try
         {
-            if (FindObstacle(request, nowMs, shortage) is { } obstacle)
+            if (FindObstacle(request, nowMs, space) is { } obstacle)
             {
                 return obstacle;
             }
@@ -88,7 +85,7 @@ internal sealed class CommitBatch(
                     FinalTombstones.Add(change, nowMs);
                     PutAndCache(change.Key, HeaderOf(change, change.EntryKind, change.EndsAtMs, change.NeedsSecret, nowMs), change.Value, change.IsValueImmutable);
                     break;
-                case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _):
+                case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _, _):
                     PutWithSlack(change, earlier.Kind, value!.Value, earlier, isImmutable: !isWritten, nowMs);
                     break;
                 case ChangeKind.Delete when !IsNowhere(change):
@@ -229,7 +226,7 @@ internal sealed class CommitBatch(
     }
 
     /// <summary>The result of a request that must change nothing, or null. All reads of the request happen here.</summary>
-    private WriteResult? FindObstacle(WriteRequest request, long nowMs, Shortage shortage)
+    private WriteResult? FindObstacle(WriteRequest request, long nowMs, DiskSpaceMonitor space)
     {
         foreach (ref readonly Change change in request.Changes)
         {
@@ -251,23 +248,26 @@ internal sealed class CommitBatch(
             }
         }
 
-        bool lacksRoom = shortage == Shortage.NewKeys ? AddsLastingKey(request, nowMs) : shortage == Shortage.AllValues && request.WritesValue;
-        return lacksRoom
-            ? WriteResult.OutOfSpace(IsAtBound ? StoreBound.Reached : "free space is below storage.embedded.min_free_bytes")
+        return space.IsShort && request.WritesValue && (space.RefusesValues || !TryTakeRoom(request, nowMs, space))
+            ? WriteResult.OutOfSpace(space.IsAtBound ? StoreBound.Reached : "free space is below storage.embedded.min_free_bytes")
             : null;
     }
 
-    private bool AddsLastingKey(WriteRequest request, long nowMs)
+    private bool TryTakeRoom(WriteRequest request, long nowMs, DiskSpaceMonitor space)
     {
+        long growthOfUsers = 0;
         foreach (ref readonly Change change in request.Changes)
         {
-            if (change.AddsData && !PassingKey.IsWrittenBy(change, nowMs) && !Find(change.Key, needsValue: false).State.IsLive(nowMs))
+            int? storedBytes = change.AddsData && Find(change.Key, needsValue: false) is var found && found.State.IsLive(nowMs) ? found.ValueBytes : null;
+            if (change.AddsData && SpaceRule.FirstRefusal(change, storedBytes, nowMs) <= space.Shortage)
             {
-                return true;
+                return false;
             }
+
+            growthOfUsers += change.IsNeededByUser ? change.Value.Length - storedBytes ?? 0 : 0;
         }
 
-        return request.Rewrites is not null;
+        return request.Rewrites is null && space.TryGrowUsers(growthOfUsers);
     }
 
     /// <summary>Renewals come here with the checks of the reads between them. They still need no disk if the ends there are late enough.</summary>
@@ -298,7 +298,7 @@ internal sealed class CommitBatch(
         }
 
         known = cache.ShardOf(id).Find(id, out _) is { } cached
-            ? new(cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value), IsCached: true)
+            ? new(cached.State with { Renewal = renewals.Find(cached.State.WriteId) }, new ReadOnlySequence<byte>(cached.Value), IsCached: true, ValueBytes: cached.Value.Length)
             : Read(id, needsValue);
         if (known.State.Renewal is { } renewal && _frozen.Add(renewal))
         {
@@ -314,7 +314,8 @@ internal sealed class CommitBatch(
         using RocksDatabase database = databases.TryAcquire() ?? throw new RocksDbException(CurrentDatabase.Reopening);
         using PinnedEntry pinned = recent.Get(database, key);
         EntryState state = EntryState.Of(pinned.Bytes, renewals);
-        return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null);
+        return new(state, needsValue && !pinned.Bytes.IsEmpty ? new ReadOnlySequence<byte>(key.Decrypt(pinned.Bytes)) : null,
+            ValueBytes: pinned.Bytes.IsEmpty ? 0 : EntryKey.ValueLength(pinned.Bytes));
     }
 
     private EntryHeader HeaderOf(in Change change, EntryKind kind, long endsAtMs, bool needsSecret, long nowMs) =>
@@ -387,11 +388,11 @@ internal sealed class CommitBatch(
 
         _absent.Remove(id);
         _changed.Add(id);
-        known = known with { State = state, Value = value, IsWritten = true };
+        known = known with { State = state, Value = value, ValueBytes = (int)value.Length, IsWritten = true };
     }
 
     /// <param name="Value">It is there if it was written, cached, or read for a renewal.</param>
     /// <param name="IsWritten">True if this batch has changed the key. The value may then be a caller's memory.</param>
     /// <param name="IsCached">True if a condition of this batch has found the key in the cache.</param>
-    private readonly record struct Known(EntryState State, ReadOnlySequence<byte>? Value, bool IsWritten = false, bool IsCached = false);
+    private readonly record struct Known(EntryState State, ReadOnlySequence<byte>? Value, bool IsWritten = false, bool IsCached = false, int ValueBytes = 0);
 }

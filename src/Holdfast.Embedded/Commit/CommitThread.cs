@@ -48,6 +48,7 @@ internal sealed class CommitThread(
     private Thread? _thread;
     private FailedBatch? _inDoubt;
     private bool _wantsMerge;
+    private long _mergedAtSpaceCheck;
     private volatile StopPreparation? _stop;
 
     /// <summary>True while the log cannot be written.</summary>
@@ -87,7 +88,8 @@ internal sealed class CommitThread(
         {
             // Free space is also checked while there are no writes. Otherwise the store would stay unready after space is free again.
             // Values must not take the space that the reserve has released, so each of their commits checks it meanwhile.
-            if (space.IsDue(Now) || (reserve.IsInUse && !space.RefusesValues))
+            // Each merge adds a file, and a fast writer causes many of them within one interval.
+            if (space.IsDue(Now) || journal.Merged != _mergedAtSpaceCheck || (reserve.IsInUse && !space.RefusesValues))
             {
                 CheckSpace();
                 RefillReserve();
@@ -140,7 +142,7 @@ internal sealed class CommitThread(
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (WriteRequest request in _taken)
         {
-            request.Outcome = batch.Add(request, nowMs, space.Shortage);
+            request.Outcome = batch.Add(request, nowMs, space);
             _decided.Add(request);
         }
 
@@ -285,10 +287,10 @@ internal sealed class CommitThread(
 
     private void CheckSpace()
     {
+        _mergedAtSpaceCheck = journal.Merged;
         long free = freeBytes();
         Shortage before = space.Shortage;
         bool hasChanged = space.Update(free - reserve.MissingBytes, Now);
-        batch.IsAtBound = space.IsAtBound;
         if (!hasChanged)
         {
             return;
@@ -310,6 +312,10 @@ internal sealed class CommitThread(
         if (space.RefusesValues)
         {
             Log.NoRoomForSessions(logger);
+        }
+        else if (space.Shortage > before && space.FurtherRefusals is { } refused)
+        {
+            Log.MoreRefused(logger, refused);
         }
     }
 

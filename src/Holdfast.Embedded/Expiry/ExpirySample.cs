@@ -37,6 +37,9 @@ internal sealed record ExpirySample(
     // The files of a small store are not worth the risk of lending the reserve.
     private const int GarbageMinBytes = 256 * 1024;
 
+    /// <inheritdoc cref="StoreContents.Describe" path="/summary"/>
+    public string Contents { get; private init; } = "";
+
     public bool HasGarbage => ExpiredBytes + ObsoleteBytes + DeletedBytes > WorthwhileBytes;
 
     /// <summary>Whether enough garbage can go without a merge of the journal.</summary>
@@ -66,6 +69,7 @@ internal sealed record ExpirySample(
         double expired = 0;
         double deleted = 0;
         double variance = 0;
+        StoreContents contents = new();
         using Generations journal = recent.Acquire();
         foreach (KeyRange range in KeyRange.Usual.Concat(database.FindHighRanges()))
         {
@@ -75,7 +79,10 @@ internal sealed record ExpirySample(
         // No read shows obsolete entries. They are what remains of the files, less three standard errors of the sample.
         double overhead = (fileBytes * IndexShare) + files.Sum(file => BytesPerFile + (file.Tombstones * TombstoneBytes));
         double obsolete = fileBytes - overhead - (live + unconfirmed + expired + deleted) - (3 * Math.Sqrt(variance));
-        return new ExpirySample(fileBytes, live, unconfirmed, expired, deleted, Math.Max(0, obsolete));
+        return new ExpirySample(fileBytes, live, unconfirmed, expired, deleted, Math.Max(0, obsolete))
+        {
+            Contents = contents.Describe(deadBytes: unconfirmed + expired + deleted + Math.Max(0, obsolete)),
+        };
 
         bool Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry)
         {
@@ -88,6 +95,7 @@ internal sealed record ExpirySample(
             else if (!EntryHeader.TryRead(entry, out EntryHeader header) || !header.IsExpired(wallMs))
             {
                 live += bytes;
+                contents.Add(key, entry, bytes, wallMs);
             }
             else if (header.IsExpired(certainMs))
             {

@@ -36,6 +36,9 @@ internal sealed class SpaceReclaimer(
     private bool _warnedOfClock;
     private bool _warnedOfRoom;
 
+    /// <summary>The <see cref="ExpirySample.Contents"/> of the last pass; null unless space is short. Any thread may read it.</summary>
+    public string? Contents { get; private set; }
+
     private bool IsShort => space.IsShort || folder.Reserve.IsInUse || recovery.IsOutOfSpace;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
@@ -49,6 +52,7 @@ internal sealed class SpaceReclaimer(
         {
             _warnedOfClock = false;
             _warnedOfRoom = false;
+            Contents = null;
             return;
         }
 
@@ -86,6 +90,7 @@ internal sealed class SpaceReclaimer(
             return Pause;
         }
 
+        Contents = sample.Contents;
         if (sample.HasUnconfirmed && !_warnedOfClock)
         {
             _warnedOfClock = true;

@@ -106,15 +106,24 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
     public async Task<EngineStatus> ReadStatusAsync(StoreHealth storage, CancellationToken cancellationToken)
     {
         var status = EngineStatus.Of(storage);
-        if (status.Health == StatusHealth.Degraded && Store.RefusesOnlyNewKeys)
+        if (status.Health == StatusHealth.Degraded && Store.SparesExistingKeys)
         {
             const string Remedy = "Give the store more room, or stop the client that 'holdfast top' names.";
-            status = status with { Summary = $"New logins fail, but existing sessions are served: {storage.Reason}. {Remedy}" };
+            var further = Store.FurtherRefusals is { } refused ? $" The store also refuses {refused}." : "";
+            status = status with
+            {
+                Summary = $"New logins fail, but existing sessions are served: {storage.Reason}. {Remedy}{further}",
+            };
+        }
+
+        if (Store.Contents is { Length: > 0 } contents)
+        {
+            status = status with { Warnings = [new($"Space is short, and the store holds about {contents}.", LosesWrites: false)] };
         }
 
         if (_scheduled?.Warning is { } warning)
         {
-            status = status with { Warnings = [warning] };
+            status = status with { Warnings = [.. status.Warnings, warning] };
         }
 
         if (Store.FindReserveProblem() is { } problem)

@@ -5,6 +5,8 @@ namespace Holdfast.Tests.Redis;
 public sealed class StoreBoundTests
 {
     private const long Bound = 64 << 20;
+    private const string User = "sess:Qm3vX8kLp2Rw9ZtYb4NcJ7hGd5FsA1eU";
+    private const string Guest = "sess:Hs6uB1nWq8Ky3DfTz7MaE2xVc9LpR4gJ";
 
     [Fact]
     public async Task Bots_reach_the_bound_while_users_stay_logged_in_and_writes_resume_by_themselves()
@@ -47,11 +49,39 @@ public sealed class StoreBoundTests
         await Eventually.TrueAsync(async () => await client.AskAsync("SET", "new", "in") == "+OK\r\n", "a new login");
     }
 
+    [Theory]
+    [InlineData("SET {0} 1 EX 600", "short-lived keys such as counters")]
+    [InlineData("DEL {0}", "tombstones of deletes")]
+    public async Task Counters_and_tombstones_of_strangers_leave_the_room_of_existing_sessions(string command, string kind)
+    {
+        // The store applies its stages to any bound. A small one keeps this test short.
+        await using var server = await EmbeddedServer.StartAsync(options => options.Storage.Embedded.MaxBytes = Bound / 4);
+        await using var client = await server.ConnectAsync();
+        await SaveBothAsync(client, cartBytes: 0);
+
+        // Without a limit, these keys would take the store beyond 125 % of the bound.
+        foreach (var strangers in Enumerable.Range(0, 150_000).Chunk(500))
+        {
+            await client.PipelineAsync([.. strangers.Select(stranger => command.Replace("{0}", $"ip:{stranger}", StringComparison.Ordinal))]);
+            if ((await client.AskAsync("SET", $"probe:{strangers[0]}", "1", "EX", "600"))[0] == '-')
+            {
+                break;
+            }
+        }
+
+        Assert.StartsWith("-OOM", await client.AskAsync("SET", "ip:new", "1", "EX", "600"));
+        Assert.Equal(["+OK", "+OK"], await SaveBothAsync(client, cartBytes: 0));
+        Assert.Equal("+OK", (await SaveBothAsync(client, cartBytes: 1000))[0]);
+        Assert.Equal([":1", "+OK", ":0"], await client.PipelineAsync($"EXPIRE {User} 9000", $"SET {User}_LOCK a NX EX 30", "DEL absent"));
+        await Eventually.TrueAsync(async () => (await server.ReadStatusAsync()).Contains($"% {kind}"), "the contents in the status");
+    }
+
     [Fact]
-    public async Task Keys_that_keep_growing_stop_at_a_quarter_above_the_bound()
+    public async Task Keys_that_keep_growing_stop_at_a_quarter_above_the_bound_but_the_session_of_a_user_does_not()
     {
         await using var server = await EmbeddedServer.StartAsync(options => options.Storage.Embedded.MaxBytes = Bound);
         await using var client = await server.ConnectAsync();
+        await SaveBothAsync(client, cartBytes: 0);
         await client.AskAsync(["MSET", .. Enumerable.Range(0, 10_000).SelectMany(bot => new[] { $"bot:{bot}", "" })]);
 
         var (value, grown) = (new string('v', 64 << 10), 0);
@@ -66,7 +96,23 @@ public sealed class StoreBoundTests
         );
 
         Assert.InRange((long)grown * value.Length, Bound, Bound * 3 / 2);
-        Assert.Contains("but not written", await server.ReadStatusAsync());
-        await Eventually.TrueAsync(() => server.Log.Contains("active users expire"), "the line in the log");
+        Assert.Equal(["+OK", "+OK"], await SaveBothAsync(client, cartBytes: 0));
+        Assert.Equal(["+OK", "-OOM"], await SaveBothAsync(client, cartBytes: 1000));
+        Assert.Equal([":1", ":1"], await client.PipelineAsync($"EXPIRE {User} 9000", $"EXPIRE {Guest} 9000"));
+        Assert.Contains("writes that make a key larger", await server.ReadStatusAsync());
+        await Eventually.TrueAsync(() => server.Log.Contains("writes that make a key larger"), "the line in the log");
+    }
+
+    /// <summary>Saves the sessions of the user and of the guest as Express does. Returns the first word of each reply.</summary>
+    private static async Task<string[]> SaveBothAsync(RedisSocket client, int cartBytes)
+    {
+        return [await SaveAsync(User, """{"user":"7"}"""), await SaveAsync(Guest, "{}")];
+
+        async Task<string> SaveAsync(string key, string passport)
+        {
+            var cart = new string('c', cartBytes);
+            var session = $$"""{"cookie":{"originalMaxAge":3600000,"path":"/"},"passport":{{passport}},"cart":"{{cart}}"}""";
+            return (await client.AskAsync("SET", key, session, "EX", "3600")).Split(' ', '\r')[0];
+        }
     }
 }

@@ -145,10 +145,18 @@ internal abstract class Commit(Request request, in CommitPlan plan)
             Invariant.Check(slot.Change != ChangeKind.Renew || slot.Basis is not null);
             Invariant.Check(slot.Change != ChangeKind.Delete || slot.DroppedBy is null); // only a write is ever dropped
             changes[count++] = slot.ToChange(Service.Store.Supports(slot.Key, Need.Conditions));
+            if (slot.Change == ChangeKind.Put && Service.Store.State.IsShortOfSpace() && IsNeededByUser(slot))
+            {
+                changes[count - 1] = changes[count - 1] with { IsNeededByUser = true };
+            }
         }
 
         return changes;
     }
+
+    /// <summary>This reads the whole session, so a commit asks only when the store is short of space.</summary>
+    private static bool IsNeededByUser(KeySlot put) =>
+        put.Session?.SeemsToHaveUser() ?? (put.Order.Has(Intent.Create) && KeyNames.SaysLock(Databases.NameOf(put.Key).Span));
 
     /// <summary>Drops a save if a final logout stops it. Returns the guard that the commit then needs.</summary>
     private async ValueTask<TombstoneGuard> ObeyFinalAsync(TombstoneGuard guard, KeySlot save)

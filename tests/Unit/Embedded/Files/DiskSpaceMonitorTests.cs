@@ -26,10 +26,12 @@ public sealed class DiskSpaceMonitorTests
     {
         (long Free, Shortage Expected)[] steps =
         [
-            (Bound / 2, Shortage.NewKeys),
+            (Bound * 7 / 8, Shortage.NewKeys),
+            (Bound * 3 / 4, Shortage.ShortLivedKeys),
+            (Bound / 2, Shortage.Growth),
             ((Bound / 2) - 1, Shortage.AllValues),
             (Bound / 2, Shortage.AllValues),
-            ((Bound / 2) + (Bound / 16), Shortage.NewKeys),
+            ((Bound / 2) + (Bound / 16), Shortage.Growth),
         ];
 
         Assert.All(steps, step =>
@@ -37,6 +39,21 @@ public sealed class DiskSpaceMonitorTests
             Update(step.Free);
             Assert.Equal(step.Expected, _guard.Shortage);
         });
+    }
+
+    [Fact]
+    public void Users_have_an_eighth_of_max_bytes_to_themselves_however_large_the_files_are()
+    {
+        const long MaxBytes = 64 << 20;
+        long tableBytes = 100 * MaxBytes;
+        DiskSpaceMonitor space = new(0, new StoreBound(Path.GetTempPath(), MaxBytes, () => tableBytes));
+        space.Update(long.MaxValue, _now);
+
+        Assert.Equal(Shortage.Growth, space.Shortage);
+        Assert.Equal([true, false, true, true, true], new[] { MaxBytes / 8, 1, 0, -1, 1 }.Select(space.TryGrowUsers));
+        tableBytes = MaxBytes;
+        space.Update(long.MaxValue, _now);
+        Assert.True(space.TryGrowUsers(MaxBytes));
     }
 
     [Fact]
