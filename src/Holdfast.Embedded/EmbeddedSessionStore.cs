@@ -60,9 +60,9 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         KeyListing listing = new(_current, recent, renewals, ids, secrets, tally, time);
         _queue = new WriteQueue(options.MaxQueuedWrites);
         StoreBound bound = new(folder.Path, folder.Bound, TableBytes);
-        _space = new DiskSpaceMonitor(options.MinFreeBytes, bound);
-        Room = new FreeSpace(folder.Path, options.MinFreeBytes, bound);
-        _minFreeBytes = options.MinFreeBytes;
+        _minFreeBytes = options.MinFreeBytesOn(SizeBytes);
+        _space = new DiskSpaceMonitor(_minFreeBytes, bound);
+        Room = new FreeSpace(folder.Path, _minFreeBytes, bound);
         _metrics = new StoreMetrics(meters, () => Room.ReadNearestLimit().FreeBytes, () => Room.ReadNearestLimit().SizeBytes, Property);
         DatabaseRecovery recovery = new(folder.Opener.Reopen, folder.Opener.OpenForReads, _metrics, () => FreeBytes, logger);
         if (folder.OutOfSpace is { } error)

@@ -16,6 +16,8 @@ public enum Durability
 /// <summary>The configuration section <c>storage.embedded</c>.</summary>
 public sealed class EmbeddedStoreOptions
 {
+    private long? _minFreeBytes;
+
     /// <summary>The folder that holds the data; created when absent. Relative paths start at the working directory.</summary>
     public string Path { get; set; } = "holdfast-data";
 
@@ -26,7 +28,12 @@ public sealed class EmbeddedStoreOptions
     public TimeSpan RelaxedSyncInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Below this much free space on the data's filesystem, writes are refused; reads and deletes go on.</summary>
-    public long MinFreeBytes { get; set; } = 256L * 1024 * 1024;
+    /// <remarks>Unless it is set, it is at most an eighth of that filesystem.</remarks>
+    public long MinFreeBytes
+    {
+        get => _minFreeBytes ?? 256L * 1024 * 1024;
+        set => _minFreeBytes = value;
+    }
 
     /// <summary>At this size of the store, it acts as on a full disk. 0 for no bound.</summary>
     public long MaxBytes { get; set; }
@@ -65,6 +72,9 @@ public sealed class EmbeddedStoreOptions
 
     /// <summary>The secret that <see cref="ListingSecret"/> replaces; empty for none.</summary>
     internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
+
+    /// <summary><see cref="MinFreeBytes"/> for a filesystem of this size. A compaction rewrites up to an eighth of a small one.</summary>
+    internal long MinFreeBytesOn(long diskBytes) => _minFreeBytes ?? Math.Min(MinFreeBytes, diskBytes / 8);
 }
 
 /// <summary>The store's folder cannot be used. The message contains the path, the cause and the remedy.</summary>

@@ -1,4 +1,8 @@
 using System.Net;
+using System.Text;
+using Holdfast.Embedded;
+using Holdfast.Sessions;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Holdfast.Acceptance.Crash;
@@ -13,6 +17,23 @@ public sealed class LowSpaceTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-low-");
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(64)]
+    [InlineData(200)]
+    public async Task With_the_defaults_sessions_can_fill_a_quarter_of_a_small_volume(int mebibytes)
+    {
+        LoopMount.SkipUnlessPossible();
+        using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes);
+        await using EmbeddedSessionStore store = EmbeddedSessionStore.Open(
+            new() { Path = Path.Combine(disk.Folder, "data") }, TimeProvider.System, NullLogger<EmbeddedSessionStore>.Instance);
+
+        for (int user = 0; user < mebibytes; user++)
+        {
+            Change[] put = [new(ChangeKind.Put, new(Encoding.UTF8.GetBytes($"user{user}"))) { Value = new(new byte[Mebibyte / 4]) }];
+            Assert.Equal(StoreStatus.Ok, (await store.CommitAsync(put, CancellationToken.None)).Status);
+        }
+    }
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
