@@ -114,7 +114,7 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
             _syncer.Start();
         }
 
-        HistoryRoom history = new(folder.Clock, () => Room.BytesForValues, TableBytes, logger);
+        HistoryRoom history = new(folder.Clock, () => Room.BytesForValues, TableBytes, () => Room.IsBoundNearer, logger);
         _reclaimer = new(folder, _current, recovery, _space, history, MergeAsync, time, logger);
         _expiry = new ExpiryThread(folder.Clock, _reclaimer, () => notes.Sync(NowMs), logger);
         _expiry.Start();

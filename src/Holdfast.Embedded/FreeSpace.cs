@@ -7,12 +7,10 @@ internal sealed class FreeSpace(string folder, long minFreeBytes, StoreBound bou
 {
     public long BytesForValues => Math.Min(DiskSpace.FreeBytes(folder) - minFreeBytes, bound.FreeBytes);
 
+    /// <summary>Whether the bound would stop the writes before the disk does.</summary>
+    public bool IsBoundNearer => bound.FreeBytes < DiskSpace.FreeBytes(folder) - minFreeBytes;
+
     /// <summary>Returns the figures of the disk, or those of the bound if that would stop the writes first.</summary>
-    public (long FreeBytes, long SizeBytes) ReadNearestLimit()
-    {
-        var (onDisk, belowBound) = (DiskSpace.FreeBytes(folder), bound.FreeBytes);
-        return belowBound < onDisk - minFreeBytes
-            ? (Math.Max(belowBound, 0), bound.MaxBytes)
-            : (onDisk, DiskSpace.SizeBytes(folder));
-    }
+    public (long FreeBytes, long SizeBytes) ReadNearestLimit() =>
+        IsBoundNearer ? (Math.Max(bound.FreeBytes, 0), bound.MaxBytes) : (DiskSpace.FreeBytes(folder), DiskSpace.SizeBytes(folder));
 }

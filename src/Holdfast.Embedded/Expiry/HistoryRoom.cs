@@ -5,7 +5,14 @@ namespace Holdfast.Embedded.Expiry;
 
 /// <summary>Keeps expired entries for <c>sessions.history</c> only while the disk has room for the store to double.</summary>
 /// <param name="spareBytes">The free space above <c>min_free_bytes</c>.</param>
-internal sealed partial class HistoryRoom(ExpiryClock clock, Func<long> spareBytes, Func<long> storeBytes, ILogger logger)
+/// <param name="isBoundNearer">Whether <c>max_bytes</c> limits the room, and not the disk.</param>
+internal sealed partial class HistoryRoom(
+    ExpiryClock clock,
+    Func<long> spareBytes,
+    Func<long> storeBytes,
+    Func<bool> isBoundNearer,
+    ILogger logger
+)
 {
     private readonly TimeSpan _history = clock.History;
 
@@ -17,7 +24,7 @@ internal sealed partial class HistoryRoom(ExpiryClock clock, Func<long> spareByt
         bool hasRoom = !isShort && spareBytes() > storeBytes() * (isKept ? 1 : 2);
         if (isKept && !hasRoom)
         {
-            HistoryGivenUp(logger);
+            HistoryGivenUp(logger, isBoundNearer() ? "Raise storage.embedded.max_bytes" : "Free some space on its disk");
         }
 
         clock.History = hasRoom ? _history : TimeSpan.Zero;
@@ -26,8 +33,8 @@ internal sealed partial class HistoryRoom(ExpiryClock clock, Func<long> spareByt
     [LoggerMessage(
         240,
         LogLevel.Warning,
-        "The disk has no room for the store to double, so expired sessions are not kept for sessions.history, and "
-            + "'holdfast sessions why' may call them unknown. Free some space"
+        "The store has no room to double, so expired sessions are not kept for sessions.history, and "
+            + "'holdfast sessions why' may call them unknown. {Remedy}"
     )]
-    private static partial void HistoryGivenUp(ILogger logger);
+    private static partial void HistoryGivenUp(ILogger logger, string remedy);
 }

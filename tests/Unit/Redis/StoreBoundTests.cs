@@ -43,6 +43,7 @@ public sealed class StoreBoundTests
         Assert.Contains("existing sessions are served", await server.ReadStatusAsync());
         Assert.Equal(":1\r\n", await client.AskAsync("DEL", "leaves"));
         Assert.Contains("storage.embedded.max_bytes", await server.ReadStatusAsync());
+        await Eventually.TrueAsync(() => server.Log.Contains("unknown. Raise storage.embedded.max_bytes"), "advice that fits");
         Assert.Matches($@"holdfast_embedded_disk_size_bytes\S* {Bound}\n", await server.AdminAsync("/metrics"));
 
         await client.AskAsync(["DEL", .. Enumerable.Range(0, bots).Select(bot => $"bot:{bot}")]);

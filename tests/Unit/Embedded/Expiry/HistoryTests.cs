@@ -42,7 +42,7 @@ public sealed class HistoryTests : IDisposable
     {
         ExpiryClock clock = new(_folder.Path, _time) { History = s_hour };
         long spareBytes = 0;
-        HistoryRoom room = new(clock, () => spareBytes, storeBytes: () => 100, NullLogger.Instance);
+        HistoryRoom room = new(clock, () => spareBytes, storeBytes: () => 100, isBoundNearer: () => false, NullLogger.Instance);
 
         Assert.Equal(
             [true, false, false, true, false],
