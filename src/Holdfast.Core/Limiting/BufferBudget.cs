@@ -22,6 +22,9 @@ internal sealed class BufferBudget(long maxBytes, Action? refused = null)
     /// <summary>Whether half of the budget would stay free. Commands that are only read ahead must not starve those that run.</summary>
     public bool CanSpare(long bytes) => Volatile.Read(ref _reserved) + bytes <= maxBytes / 2;
 
+    /// <summary>Whether one request of this size would leave less than an eighth of the budget to all others. A retry cannot help it.</summary>
+    public bool IsTooLarge(long bytes) => bytes + (maxBytes / 8) > maxBytes;
+
     public void CountRefusal() => refused?.Invoke();
 
     /// <summary>Makes a reservation cover a buffer that has grown or shrunk. False when there is no room; the reservation then stays.</summary>

@@ -46,6 +46,16 @@ internal sealed class OperationException(string message, Outcome outcome, Refusa
             Code = "OOM",
         };
 
+    public static OperationException ReadsTooMuch(Limit limit) =>
+        new(
+            $"the command needs more bytes than fit into {limit.Setting} ({limit.Most}): ask for fewer keys or items at a time",
+            Outcome.Invalid,
+            limit.Refusal
+        )
+        {
+            Code = "OOM",
+        };
+
     /// <summary>For a limit that has no setting.</summary>
     /// <param name="cause">Has nothing that a client sent.</param>
     public static OperationException Beyond(string cause, string remedy) =>

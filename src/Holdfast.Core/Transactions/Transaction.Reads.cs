@@ -277,6 +277,9 @@ internal sealed partial class Transaction
         using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
         {
             snapshot = await Calls.ReadManyAsync(slots.ConvertAll(slot => slot.Key), allowance.TryKeep);
+
+            // A delete only looks at its values, one after the other.
+            _foreseenBytes = _command.Operation.HasFlag(Operation.Delete) ? 0 : _heldBytes + allowance.WantedBytes;
         }
 
         var (news, keptBytes) = (0, 0L);

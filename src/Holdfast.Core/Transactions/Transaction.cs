@@ -29,6 +29,9 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
     private long _writtenBytes;
     private long _replyBytes;
     private long _reserved;
+
+    /// <summary>What the attempt will hold when it has read all the values that its commands have named.</summary>
+    private long _foreseenBytes;
     private Request _request = null!;
     private CommandContext _command;
     private int _commandNumber;
@@ -264,9 +267,15 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - _request.Bytes));
         if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
         {
-            throw OperationException.Busy(service.Limits.BufferedBytes);
+            throw RefusalOf(Math.Max(bytes, _foreseenBytes));
         }
     }
+
+    /// <summary>Only a request that could fit later is told to try again. A batch is split, and each of its commands is judged alone.</summary>
+    private OperationException RefusalOf(long bytes) =>
+        !_request.IsBatch && service.Limits.Buffers.IsTooLarge(bytes + _request.Bytes)
+            ? OperationException.ReadsTooMuch(service.Limits.BufferedBytes)
+            : OperationException.Busy(service.Limits.BufferedBytes);
 
     private bool IsOver(long expiresAtMs) => expiresAtMs != 0 && expiresAtMs <= NowMs;
 
@@ -351,7 +360,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
         _slots.Clear();
         _expected?.Clear();
         UsedPages?.Clear();
-        (Flushes, _heldBytes, _writtenBytes, _replyBytes, Moments) = (null, 0, 0, 0, 0);
+        (Flushes, _heldBytes, _writtenBytes, _replyBytes, _foreseenBytes, Moments) = (null, 0, 0, 0, 0, 0);
         (UsedOutbox, LazyReads, OwnChanges, Changes) = (null, null, [], Changes.None);
         IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
         service.Limits.Buffers.Release(TakeReservation(long.MaxValue));

@@ -11,18 +11,21 @@ internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int
     private long _reserved;
     private bool _isClosed;
 
+    /// <summary>The size of all wanted values, including those that had no room.</summary>
+    public long WantedBytes => Volatile.Read(ref _bytes);
+
     /// <inheritdoc cref="Sessions.WantsValue"/>
     public bool TryKeep(int index, int length)
     {
         lock (_lock)
         {
-            if (_isClosed || !wanted[index] || length > maxValueBytes)
+            if (!wanted[index] || length > maxValueBytes)
             {
                 return false;
             }
 
             _bytes += length;
-            _isClosed = !budget.TryCover(ref _reserved, _bytes);
+            _isClosed = _isClosed || !budget.TryCover(ref _reserved, _bytes);
             return !_isClosed;
         }
     }

@@ -309,7 +309,7 @@ internal sealed class Relay : IDisposable
 
     private void Lose(Goodbye? goodbye, Remedy remedy = Remedy.Wait)
     {
-        var hadNoRoom = _failover.Link!.HadNoRoom;
+        var (hadNoRoom, isTooLarge) = (_failover.Link!.HadNoRoom, _failover.Link.WasReplyTooLarge);
         _context.CloseIf(goodbye?.Reason == GoodbyeReason.Dropped);
         var inDoubt = Math.Min(goodbye?.InDoubt ?? _underWay, _underWay);
         Settle(_underWay);
@@ -317,7 +317,8 @@ internal sealed class Relay : IDisposable
         if (hadNoRoom && _burst.First.Error is null)
         {
             _burst.First.Place = null;
-            _burst.First.Error = Errors.Of(OperationException.Busy(_context.Services.Limits.BufferedBytes)).Message;
+            var limit = _context.Services.Limits.BufferedBytes;
+            _burst.First.Error = Errors.Of(isTooLarge ? OperationException.ReadsTooMuch(limit) : OperationException.Busy(limit)).Message;
         }
     }
 

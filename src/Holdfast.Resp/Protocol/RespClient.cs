@@ -46,6 +46,9 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
     /// <inheritdoc cref="State.NoRoom"/>
     public bool HadNoRoom => _state == State.NoRoom;
 
+    /// <summary>Whether the reply for which the budget had no room is so large that a retry cannot help.</summary>
+    public bool WasReplyTooLarge { get; private set; }
+
     /// <inheritdoc cref="State.Closed"/>
     public bool WasClosed => _state == State.Closed;
 
@@ -223,6 +226,7 @@ internal class RespClient(Stream stream, BufferBudget budget) : IDisposable
         _consumed = 0;
         if (!budget.TryCover(ref _reserved, _received.Bytes.Length))
         {
+            WasReplyTooLarge = budget.IsTooLarge(_received.Bytes.Length);
             End(State.NoRoom, "it has sent more than Holdfast has room for");
         }
     }

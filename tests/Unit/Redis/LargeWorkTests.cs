@@ -57,7 +57,7 @@ public sealed class LargeWorkTests
             "0"
         );
 
-        Assert.StartsWith("-LOADING limits.max_buffered_bytes", reply, StringComparison.Ordinal);
+        Assert.StartsWith("-OOM the command needs more bytes than fit", reply, StringComparison.Ordinal);
         Assert.Equal(":1\r\n", await client.AskAsync("LLEN", "k"));
     }
 

@@ -97,6 +97,6 @@ public sealed class SeveralKeysTests
             $"DEL {s_keys}"
         );
 
-        Assert.Equal(["-LOADING", ":50", "*8", ":50"], replies.Select(reply => reply.Split(' ', '\r')[0]));
+        Assert.Equal(["-OOM", ":50", "*8", ":50"], replies.Select(reply => reply.Split(' ', '\r')[0]));
     }
 }

@@ -54,7 +54,7 @@ public sealed class SortedSetTests
 
         var reply = await client.AskAsync("EVAL", "for i = 1, 1000 do redis.call('ZUNIONSTORE', 'k', 2, 'k', 'k') end", "0");
 
-        Assert.StartsWith("-LOADING limits.max_buffered_bytes", reply, StringComparison.Ordinal);
+        Assert.StartsWith("-OOM the command needs more bytes than fit", reply, StringComparison.Ordinal);
         Assert.Equal([":1"], await client.PipelineAsync("ZCOUNT k 1 1"));
     }
 
