@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Sessions;
 
 namespace Holdfast.Operations;
@@ -21,6 +22,9 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
 
     /// <summary>For each of those counts, the timestamp from which it is too old.</summary>
     private readonly long[] _staleFrom = new long[Databases.Count + 1];
+
+    /// <summary>The last estimate of <see cref="CountOrEstimateAsync"/> for each database. A flush replaces the whole dictionary.</summary>
+    private ConcurrentDictionary<int, (KeyCount Count, long StaleFrom)> _estimates = [];
 
     /// <summary><c>redis.databases</c>.</summary>
     public int DatabaseCount { get; init; } = Databases.Count;
@@ -46,12 +50,31 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
         return (WriteResult.Ok, counts.FindAll(one => one.Count.Keys > 0 && (withHidden || one.Database < DatabaseCount)));
     }
 
+    /// <summary>For <c>DBSIZE</c>. An exact count must show the caller's own writes, so only an estimate is reused.</summary>
+    public async ValueTask<KeyCount> CountOrEstimateAsync(int database, CancellationToken cancellationToken)
+    {
+        var (estimates, started) = (Volatile.Read(ref _estimates), time.GetTimestamp());
+        if (estimates.TryGetValue(database, out var last) && started < last.StaleFrom)
+        {
+            return last.Count;
+        }
+
+        var count = await listing.CountAsync(database, cancellationToken);
+        if (count is { Keys: > KeyCount.ExactUpTo, IsMoving: false })
+        {
+            estimates[database] = (count, StaleFrom([(database, count)], started));
+        }
+
+        return count;
+    }
+
     /// <summary>The next caller gets a new count, whatever it costs.</summary>
     public void Forget()
     {
         lock (_latest)
         {
             Array.Clear(_latest);
+            _estimates = [];
         }
     }
 
@@ -82,10 +105,12 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
         var started = time.GetTimestamp();
         var counts =
             part < Databases.Count ? [(part, await listing.CountAsync(part, CancellationToken.None))] : await CountHighAsync();
-        var reuse = ReuseFor(counts, time.GetElapsedTime(started));
-        _staleFrom[part] = time.GetTimestamp() + (long)(reuse.TotalSeconds * time.TimestampFrequency);
+        _staleFrom[part] = StaleFrom(counts, started);
         return new(counts);
     }
+
+    private long StaleFrom(List<(int Database, KeyCount Count)> counts, long started) =>
+        time.GetTimestamp() + (long)(ReuseFor(counts, time.GetElapsedTime(started)).TotalSeconds * time.TimestampFrequency);
 
     private async Task<List<(int Database, KeyCount Count)>> CountHighAsync()
     {

@@ -14,7 +14,10 @@ internal static class TransactionListing
         var isFlushed = transaction.IsFlushed(database);
         var count = isFlushed
             ? default
-            : await transaction.Calls.AskAsync(token => ListingOf(service).CountAsync(database, token), count => count.Result);
+            : await transaction.Calls.AskAsync(
+                token => service.Keyspace?.CountOrEstimateAsync(database, token) ?? ListingOf(service).CountAsync(database, token),
+                count => count.Result
+            );
         var keys = count.Keys;
         foreach (var slot in ChangedIn(transaction, database))
         {

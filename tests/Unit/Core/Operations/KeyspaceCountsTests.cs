@@ -34,6 +34,23 @@ public sealed class KeyspaceCountsTests
         Assert.Equal(2, listing.Calls);
     }
 
+    [Theory]
+    [InlineData(KeyCount.ExactUpTo, new[] { 1, 2, 3, 4 })]
+    [InlineData(KeyCount.ExactUpTo + 1, new[] { 1, 1, 2, 3 })]
+    public async Task DBSIZE_reuses_only_an_estimate_and_not_after_a_flush_or_for_long(int keys, int[] calls)
+    {
+        FakeTimeProvider time = new();
+        Listing listing = new(() => Task.FromResult(new KeyCount(WriteResult.Ok, keys)));
+        KeyspaceCounts counts = new(listing, time);
+        Action[] steps = [() => { }, () => { }, counts.Forget, () => time.Advance(TimeSpan.FromMinutes(1))];
+
+        foreach (var (step, expected) in steps.Zip(calls))
+        {
+            step();
+            Assert.Equal((keys, expected), ((await counts.CountOrEstimateAsync(0, CancellationToken.None)).Keys, listing.Calls));
+        }
+    }
+
     [Fact]
     public async Task Callers_share_a_running_count_and_a_failed_one_is_not_reused()
     {
