@@ -19,6 +19,9 @@ internal sealed class BufferBudget(long maxBytes, Action? refused = null)
 
     public long MaxBytes => maxBytes;
 
+    /// <summary>Whether less than a quarter is free. By default, no value is larger than that.</summary>
+    public bool IsNearlyFull => Volatile.Read(ref _reserved) > maxBytes - (maxBytes / 4);
+
     /// <summary>Whether half of the budget would stay free. Commands that are only read ahead must not starve those that run.</summary>
     public bool CanSpare(long bytes) => Volatile.Read(ref _reserved) + bytes <= maxBytes / 2;
 

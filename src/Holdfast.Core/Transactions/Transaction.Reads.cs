@@ -19,6 +19,9 @@ internal sealed partial class Transaction
 
     private List<KeySlot>? _expected;
 
+    /// <summary>True from a refusal by the budget until the budget has room again. It outlasts the request, and so belongs to the connection.</summary>
+    private bool _wasRefused;
+
     /// <summary>Whether a second answer about a key has contradicted what a command has seen.</summary>
     public bool IsStale { get; private set; }
 
@@ -162,6 +165,12 @@ internal sealed partial class Transaction
                 slot.DependOn(Dependency.Expiry);
             }
 
+            _wasRefused = _wasRefused && service.Limits.Buffers.IsNearlyFull;
+            if (_wasRefused && reads == Reads.Values && _command.LooksUp && slot.Lacks(reads) && service.Store.Supports(Need.Snapshots))
+            {
+                await ReadIfItFitsAsync(slot);
+            }
+
             if (slot.Lacks(reads))
             {
                 var reading = Calls.ReadAsync(key);
@@ -213,11 +222,29 @@ internal sealed partial class Transaction
         }
     }
 
+    /// <summary>Asks the budget before the store decrypts and copies the value, so that a client's further refusals cost little.</summary>
+    private async ValueTask ReadIfItFitsAsync(KeySlot slot)
+    {
+        Snapshot snapshot;
+        using (ValueAllowance allowance = new(service.Limits.Buffers, [true], int.MaxValue))
+        {
+            snapshot = await Calls.ReadManyAsync([slot.Key], allowance.TryKeep);
+            if (allowance.HasRefused)
+            {
+                ThreadTurn.NoteBytes(allowance.WantedBytes);
+                throw RefusalOf(Math.Max(_heldBytes + allowance.WantedBytes, _foreseenBytes));
+            }
+        }
+
+        await YieldIfLongAsync(hasWaited: true, TakeOne(slot, snapshot.Entries[0], snapshot.Expired?[0], keepsValue: true));
+    }
+
     /// <summary>Returns the size of the value that the slot keeps.</summary>
     private long TakeOne(KeySlot slot, Entry? entry, ExpiredEntry? expired, bool keepsValue)
     {
         Moments += Take(slot, entry, expired, keepsValue) ? 1 : 0;
         var bytes = slot.Value?.Size ?? 0;
+        ThreadTurn.NoteBytes(bytes);
         LockIfLarge(slot);
         Hold(bytes);
         return bytes;
@@ -277,6 +304,7 @@ internal sealed partial class Transaction
         using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
         {
             snapshot = await Calls.ReadManyAsync(slots.ConvertAll(slot => slot.Key), allowance.TryKeep);
+            ThreadTurn.NoteBytes(allowance.WantedBytes);
 
             // A delete only looks at its values, one after the other.
             _foreseenBytes = _command.Operation.HasFlag(Operation.Delete) ? 0 : _heldBytes + allowance.WantedBytes;

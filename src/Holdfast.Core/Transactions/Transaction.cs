@@ -272,10 +272,13 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
     }
 
     /// <summary>Only a request that could fit later is told to try again. A batch is split, and each of its commands is judged alone.</summary>
-    private OperationException RefusalOf(long bytes) =>
-        !_request.IsBatch && service.Limits.Buffers.IsTooLarge(bytes + _request.Bytes)
+    private OperationException RefusalOf(long bytes)
+    {
+        _wasRefused = true;
+        return !_request.IsBatch && service.Limits.Buffers.IsTooLarge(bytes + _request.Bytes)
             ? OperationException.ReadsTooMuch(service.Limits.BufferedBytes)
             : OperationException.Busy(service.Limits.BufferedBytes);
+    }
 
     private bool IsOver(long expiresAtMs) => expiresAtMs != 0 && expiresAtMs <= NowMs;
 

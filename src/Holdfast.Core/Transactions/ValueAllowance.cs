@@ -14,6 +14,9 @@ internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int
     /// <summary>The size of all wanted values, including those that had no room.</summary>
     public long WantedBytes => Volatile.Read(ref _bytes);
 
+    /// <summary>Whether a wanted value has had no room.</summary>
+    public bool HasRefused { get; private set; }
+
     /// <inheritdoc cref="Sessions.WantsValue"/>
     public bool TryKeep(int index, int length)
     {
@@ -25,8 +28,8 @@ internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int
             }
 
             _bytes += length;
-            _isClosed = _isClosed || !budget.TryCover(ref _reserved, _bytes);
-            return !_isClosed;
+            HasRefused = HasRefused || _isClosed || !budget.TryCover(ref _reserved, _bytes);
+            return !HasRefused;
         }
     }
 

@@ -133,13 +133,14 @@ internal sealed class Batch : Work
     public override async ValueTask RunAsync()
     {
         (_replies, _replyBytes, _running) = (0, 0, null);
+        var readsAhead = _commands.Count > 1 && !Service.Limits.Buffers.IsNearlyFull;
         foreach (var command in _commands)
         {
             // An earlier attempt of an EXEC may have selected another database, or planned a subscription.
             command.Client.Database = command.Database;
             command.Client.Inbox.DiscardPlan();
             command.Transaction = Transaction;
-            if (_commands.Count > 1 || command.KeyCount > 1)
+            if (readsAhead || command.KeyCount > 1)
             {
                 command.ExpectKeys();
             }
@@ -259,6 +260,14 @@ internal sealed class Batch : Work
             foreach (var command in _commands)
             {
                 Fail(command, failed);
+            }
+        }
+        else if (failed.Error.Outcome == Outcome.Busy)
+        {
+            // If the rest stayed together, it would be read again after each command that is refused.
+            for (var index = 1; index < _commands.Count; index++)
+            {
+                SplitAt(index);
             }
         }
         else

@@ -239,6 +239,7 @@ internal sealed class ClientConnection : IDisposable
         {
             await (_pushing.IsCompleted ? default : WaitForClientAsync(new(_pushing)));
             SentBytes += Output.Bytes.Length;
+            ThreadTurn.NoteBytes(Output.Bytes.Length);
             try
             {
                 var sending = Wire.Stream.WriteAsync(Output.Bytes);

@@ -52,6 +52,11 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
 
                 while (!handler.IsIdle)
                 {
+                    if (ThreadTurn.IsOver(requests: 0))
+                    {
+                        await Task.Yield();
+                    }
+
                     await handler.RunNextAsync();
                     await connection.SendIfLargeAsync();
                 }

@@ -1,3 +1,4 @@
+using Holdfast.Threading;
 using Xunit;
 
 namespace Holdfast.Tests.Redis;
@@ -27,6 +28,49 @@ public sealed class LargeReplyTests
 
         Assert.StartsWith(reply, await client.AskAsync(["MGET", .. s_keys[..keys]]), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_pipeline_without_room_is_refused_without_decrypting_its_values_and_small_values_are_served()
+    {
+        await using var server = await StartAsync();
+        await using var holder = await HoldAsync(server, Budget - (ValueBytes * 3 / 4));
+        await using var client = await server.ConnectAsync();
+
+        var replies = await client.PipelineAsync([.. s_keys.Select(key => $"GET {key}"), "GET small", "GET absent"]);
+
+        Assert.Equal([.. s_keys.Select(_ => Later), "$2\r\nin", "$-1"], replies);
+        Assert.InRange(_recorder.ReturnedBytes, 0, 2 * ValueBytes);
+        Assert.InRange(CountReadKeys(), s_keys.Length, 2 * s_keys.Length);
+        await holder.AskAsync("DISCARD");
+        Assert.StartsWith($"${ValueBytes}", await client.AskAsync("GET", "k0"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_pipeline_whose_values_fit_only_one_by_one_reads_each_key_at_most_three_times()
+    {
+        await using var server = await StartAsync();
+        await using var holder = await HoldAsync(server, Budget - (ValueBytes * 5 / 2));
+        await using var client = await server.ConnectAsync();
+
+        var replies = await client.PipelineAsync([.. s_keys.Select(key => $"GET {key}")]);
+
+        Assert.All(replies, reply => Assert.StartsWith($"${ValueBytes}", reply, StringComparison.Ordinal));
+        Assert.InRange(CountReadKeys(), s_keys.Length, 3 * s_keys.Length);
+    }
+
+    [Fact]
+    public void A_turn_ends_after_a_mebibyte_as_after_512_requests()
+    {
+        ThreadTurn.Begin();
+        Assert.Equal(511, Enumerable.Range(0, 1000).TakeWhile(_ => !ThreadTurn.IsOver()).Count());
+        Assert.False(ThreadTurn.IsOver(requests: 0));
+
+        ThreadTurn.NoteBytes(1 << 20);
+
+        Assert.True(ThreadTurn.IsOver(requests: 0));
+    }
+
+    private int CountReadKeys() => _recorder.TakeCalls().Sum(call => call.Split(' ').Length - 1);
 
     /// <summary>Returns a client whose open transaction holds so much of the budget.</summary>
     private static async Task<RedisSocket> HoldAsync(EmbeddedServer server, int bytes)

@@ -13,6 +13,7 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     private readonly ConcurrentQueue<string> _calls = [];
     private IEngine _engine = null!;
     private IEntryStore _store = null!;
+    private long _returnedBytes;
 
     /// <summary>Any other result than Ok is the answer in the store's place.</summary>
     public Func<Change[], Task<WriteResult>> BeforeCommit { get; set; } = _ => Task.FromResult(WriteResult.Ok);
@@ -31,6 +32,9 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
 
     /// <summary>False to keep each collection in one entry, as Cassandra does.</summary>
     public bool HasPages { get; set; } = true;
+
+    /// <summary>The size of all values that reads have returned.</summary>
+    public long ReturnedBytes => Volatile.Read(ref _returnedBytes);
 
     public IEntryStore Store => _store;
 
@@ -86,6 +90,7 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
             Encoding.Latin1.GetString(key.Utf8.Span) == DamagedKey
                 ? EntryResult.Failed(WriteResult.Damaged("a bit has flipped"))
                 : await _store.ReadAsync(key, cancellationToken);
+        Interlocked.Add(ref _returnedBytes, read.Entry?.Value.Length ?? 0);
         await (Note("read", [key]) ? AfterRead() : Task.CompletedTask);
         return read;
     }
@@ -97,6 +102,7 @@ internal sealed class StoreRecorder : IEngine, IEntryStore
     )
     {
         var read = await _store.ReadManyAsync(keys, wantsValue, cancellationToken);
+        Interlocked.Add(ref _returnedBytes, read.Entries.Sum(entry => (long?)entry?.Value.Length ?? 0));
         await (Note("read", keys) ? AfterRead() : Task.CompletedTask);
         return read;
     }
