@@ -12,5 +12,7 @@ internal sealed class FreeSpace(string folder, long minFreeBytes, StoreBound bou
 
     /// <summary>Returns the figures of the disk, or those of the bound if that would stop the writes first.</summary>
     public (long FreeBytes, long SizeBytes) ReadNearestLimit() =>
-        IsBoundNearer ? (Math.Max(bound.FreeBytes, 0), bound.MaxBytes) : (DiskSpace.FreeBytes(folder), DiskSpace.SizeBytes(folder));
+        IsBoundNearer
+            ? (Math.Max(bound.FreeBytes, 0), bound.MaxBytes)
+            : (DiskSpace.FreeBytes(folder), DiskSpace.SizeBytes(folder));
 }

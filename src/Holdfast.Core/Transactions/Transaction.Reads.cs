@@ -166,7 +166,13 @@ internal sealed partial class Transaction
             }
 
             _wasRefused = _wasRefused && service.Limits.Buffers.IsNearlyFull;
-            if (_wasRefused && reads == Reads.Values && _command.LooksUp && slot.Lacks(reads) && service.Store.Supports(Need.Snapshots))
+            if (
+                _wasRefused
+                && reads == Reads.Values
+                && _command.LooksUp
+                && slot.Lacks(reads)
+                && service.Store.Supports(Need.Snapshots)
+            )
             {
                 await ReadIfItFitsAsync(slot);
             }

@@ -15,7 +15,8 @@ internal static class TransactionListing
         var count = isFlushed
             ? default
             : await transaction.Calls.AskAsync(
-                token => service.Keyspace?.CountOrEstimateAsync(database, token) ?? ListingOf(service).CountAsync(database, token),
+                token =>
+                    service.Keyspace?.CountOrEstimateAsync(database, token) ?? ListingOf(service).CountAsync(database, token),
                 count => count.Result
             );
         var keys = count.Keys;

@@ -118,7 +118,10 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
 
         if (Store.Contents is { Length: > 0 } contents)
         {
-            status = status with { Warnings = [new($"Space is short, and the store holds about {contents}.", LosesWrites: false)] };
+            status = status with
+            {
+                Warnings = [new($"Space is short, and the store holds about {contents}.", LosesWrites: false)],
+            };
         }
 
         if (_scheduled?.Warning is { } warning)

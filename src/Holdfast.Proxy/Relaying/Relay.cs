@@ -318,7 +318,9 @@ internal sealed class Relay : IDisposable
         {
             _burst.First.Place = null;
             var limit = _context.Services.Limits.BufferedBytes;
-            _burst.First.Error = Errors.Of(isTooLarge ? OperationException.ReadsTooMuch(limit) : OperationException.Busy(limit)).Message;
+            _burst.First.Error = Errors
+                .Of(isTooLarge ? OperationException.ReadsTooMuch(limit) : OperationException.Busy(limit))
+                .Message;
         }
     }
 

@@ -63,7 +63,9 @@ public sealed class StoreBoundTests
         // Without a limit, these keys would take the store beyond 125 % of the bound.
         foreach (var strangers in Enumerable.Range(0, 150_000).Chunk(500))
         {
-            await client.PipelineAsync([.. strangers.Select(stranger => command.Replace("{0}", $"ip:{stranger}", StringComparison.Ordinal))]);
+            await client.PipelineAsync([
+                .. strangers.Select(stranger => command.Replace("{0}", $"ip:{stranger}", StringComparison.Ordinal)),
+            ]);
             if ((await client.AskAsync("SET", $"probe:{strangers[0]}", "1", "EX", "600"))[0] == '-')
             {
                 break;
@@ -73,8 +75,14 @@ public sealed class StoreBoundTests
         Assert.StartsWith("-OOM", await client.AskAsync("SET", "ip:new", "1", "EX", "600"));
         Assert.Equal(["+OK", "+OK"], await SaveBothAsync(client, cartBytes: 0));
         Assert.Equal("+OK", (await SaveBothAsync(client, cartBytes: 1000))[0]);
-        Assert.Equal([":1", "+OK", ":0"], await client.PipelineAsync($"EXPIRE {User} 9000", $"SET {User}_LOCK a NX EX 30", "DEL absent"));
-        await Eventually.TrueAsync(async () => (await server.ReadStatusAsync()).Contains($"% {kind}"), "the contents in the status");
+        Assert.Equal(
+            [":1", "+OK", ":0"],
+            await client.PipelineAsync($"EXPIRE {User} 9000", $"SET {User}_LOCK a NX EX 30", "DEL absent")
+        );
+        await Eventually.TrueAsync(
+            async () => (await server.ReadStatusAsync()).Contains($"% {kind}"),
+            "the contents in the status"
+        );
     }
 
     [Fact]
