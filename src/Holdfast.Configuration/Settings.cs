@@ -87,7 +87,7 @@ internal static class Settings
             "With `durability: relaxed`, how often Holdfast syncs new writes to the disk."),
         Create("storage.embedded.min_free_bytes", Bytes(0, 1L << 50),
             o => o.Storage.Embedded.MinFreeBytes, (o, v) => o.Storage.Embedded.MinFreeBytes = v,
-            "If the disk has less free space than this, Holdfast [refuses new keys](../storage/embedded.md#when-it-is-full). Existing sessions keep working. On a disk below 2 GiB, the default is an eighth of the disk."),
+            "If the disk has less free space than this, Holdfast [refuses new keys](../storage/embedded.md#when-it-is-full). Existing sessions keep working. On a disk below 2 GiB, `256MiB` stands for an eighth of the disk."),
         Create("storage.embedded.max_bytes", Bytes(0, 1L << 50),
             o => o.Storage.Embedded.MaxBytes, (o, v) => o.Storage.Embedded.MaxBytes = v,
             "The [size limit](../storage/embedded.md#limit-its-size) of the store. At this size, Holdfast refuses new keys, as on a full disk. Use at least 64MiB, or 0 for no limit."),

@@ -16,7 +16,7 @@ public enum Durability
 /// <summary>The configuration section <c>storage.embedded</c>.</summary>
 public sealed class EmbeddedStoreOptions
 {
-    private long? _minFreeBytes;
+    private const long DefaultMinFreeBytes = 256L * 1024 * 1024;
 
     /// <summary>The folder that holds the data; created when absent. Relative paths start at the working directory.</summary>
     public string Path { get; set; } = "holdfast-data";
@@ -28,12 +28,8 @@ public sealed class EmbeddedStoreOptions
     public TimeSpan RelaxedSyncInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Below this much free space on the data's filesystem, writes are refused; reads and deletes go on.</summary>
-    /// <remarks>Unless it is set, it is at most an eighth of that filesystem.</remarks>
-    public long MinFreeBytes
-    {
-        get => _minFreeBytes ?? 256L * 1024 * 1024;
-        set => _minFreeBytes = value;
-    }
+    /// <remarks>The default value stands for at most an eighth of that filesystem, also in a saved output of <c>config show</c>.</remarks>
+    public long MinFreeBytes { get; set; } = DefaultMinFreeBytes;
 
     /// <summary>At this size of the store, it acts as on a full disk. 0 for no bound.</summary>
     public long MaxBytes { get; set; }
@@ -74,7 +70,7 @@ public sealed class EmbeddedStoreOptions
     internal ReadOnlyMemory<byte> PreviousListingSecret { get; set; }
 
     /// <summary><see cref="MinFreeBytes"/> for a filesystem of this size. A compaction rewrites up to an eighth of a small one.</summary>
-    internal long MinFreeBytesOn(long diskBytes) => _minFreeBytes ?? Math.Min(MinFreeBytes, diskBytes / 8);
+    internal long MinFreeBytesOn(long diskBytes) => MinFreeBytes == DefaultMinFreeBytes ? Math.Min(MinFreeBytes, diskBytes / 8) : MinFreeBytes;
 }
 
 /// <summary>The store's folder cannot be used. The message contains the path, the cause and the remedy.</summary>
