@@ -309,6 +309,13 @@ public sealed class EmbeddedSessionStore : SessionStoreAdapter, IEntryStore
         _directory.Journal.MergePrevious(database);
     }
 
+    /// <summary>For tests that need a table file for each merge.</summary>
+    internal void HoldCompactions()
+    {
+        using RocksDatabase? database = _current.TryAcquire();
+        database?.HoldCompactions();
+    }
+
     internal long Property(string name)
     {
         using RocksDatabase? database = _current.TryAcquire();

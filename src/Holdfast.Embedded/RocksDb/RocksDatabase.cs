@@ -215,6 +215,14 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         }
     }
 
+    /// <summary>Keeps the table files as they are until the database closes.</summary>
+    public void HoldCompactions()
+    {
+        _isCompacting = true; // so that nothing resumes them
+        rocksdb_set_options(database, 1, ["disable_auto_compactions"], ["true"], out nint error);
+        ThrowOnError(error);
+    }
+
     /// <summary>Makes a consistent copy at <paramref name="path"/>, which must not exist. Uses hard links where possible.</summary>
     public void Checkpoint(string path)
     {

@@ -214,21 +214,10 @@ public sealed class TableRepairTests : IDisposable
         }
     }
 
-    /// <summary>RocksDB may compact the tables before the store has closed. The tests need them apart.</summary>
     private async Task FillAsync()
     {
-        await WriteAsync();
-        for (var attempts = 1; Tables.Length < 3; attempts++)
-        {
-            Assert.InRange(attempts, 1, 100);
-            Directory.Delete(_folder.Data, recursive: true);
-            await WriteAsync();
-        }
-    }
-
-    private async Task WriteAsync()
-    {
         await using var store = _folder.Open();
+        store.HoldCompactions(); // the tests need the tables apart
         await store.Commit([
             .. Enumerable.Range(0, Count).Select(number => Put(Key($"{number}"), $"value {number}", store.NowMs + 86_400_000)),
             Put(Key("flushed", 1), "v"),
