@@ -59,9 +59,11 @@ internal sealed class WindowsPlatform : Platform
     public override FileStream OpenPrivateFile(string path, FileStreamOptions options) =>
         new FileInfo(path).Create(
             options.Mode,
-            FileSystemRights.Write | FileSystemRights.ReadAttributes | FileSystemRights.Synchronize,
+            FileSystemRights.Write
+                | FileSystemRights.Synchronize
+                | (options.Access.HasFlag(FileAccess.Read) ? FileSystemRights.Read : FileSystemRights.ReadAttributes),
             options.Share,
-            options.BufferSize,
+            Math.Max(options.BufferSize, 1), // this method refuses 0, and 1 also means no buffer
             options.Options,
             WindowsAcl.ForFile()
         );
