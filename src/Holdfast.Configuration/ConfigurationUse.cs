@@ -1,8 +1,8 @@
 namespace Holdfast.Configuration;
 
 /// <summary>
-/// What a command needs the configuration for. Each use needs all that the earlier ones need. Only <c>serve</c> has the flags that can
-/// complete a file, so the other commands must not refuse a file for what they do not use.
+/// What a command needs the configuration for. Each use needs all that the earlier ones need. A file can lack a setting that the
+/// operator gives to <c>serve</c> as a flag. Other commands have no such flags, so they check only the settings that they use.
 /// </summary>
 internal enum ConfigurationUse
 {

@@ -68,7 +68,7 @@ public sealed class OtherSystemsTests(Wine wine) : IClassFixture<Wine>, IDisposa
 
         await ExpectAsync(start(["backup", "third", "--port", port]), 1, "no Holdfast answers");
 
-        // The server was killed. Windows has no id of its boot, so the list of logouts cannot show that no power cut came after it.
+        // The server was killed. On Windows, Holdfast cannot tell that from a power cut, so the operator must choose.
         await ExpectAsync(start(["restore", "second", "--data", "restored", "--keep-sessions"]), 0, "as listed in");
         await using var restored = start([.. s_serve, "--data", "restored"]);
         Assert.Equal("hello", await _http.GetStringAsync(await SessionAsync(restored)));

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Holdfast.Engines.Postgres.Failover;
 
-/// <summary>Reads a setting or a tag as Patroni does. Its API returns them as the operator wrote them, and checks none.</summary>
+/// <summary>Reads a setting or a tag as Patroni does. Patroni's API returns these values as the operator wrote them, without checking them.</summary>
 internal static class PatroniValues
 {
     /// <summary>Returns null if the parent is no object, or has no such value.</summary>
