@@ -54,7 +54,13 @@ internal sealed class LongOutage
         else if (outcome is CqlOutcome.Unavailable or CqlOutcome.DeadlineExceeded)
         {
             string text = $"no data centre has had a quorum for {After.TotalSeconds:0} s or more; the last request: {reason}";
-            _failures[KeyOf(request)] = new Failure(request.Plan.Started, text);
+
+            // A newer trial may be under way. If it were forgotten, two series of trials would run side by side.
+            TimeSpan lastTrial = TimeSpan.Max(
+                request.Plan.Started,
+                _failures.GetValueOrDefault(KeyOf(request))?.LastTrial ?? TimeSpan.Zero
+            );
+            _failures[KeyOf(request)] = new Failure(request.Plan.Started, text) { LastTrial = lastTrial };
         }
     }
 
@@ -70,6 +76,6 @@ internal sealed class LongOutage
 
         public string Reason => reason;
 
-        public TimeSpan LastTrial { get; set; } = began;
+        public TimeSpan LastTrial { get; set; }
     }
 }
