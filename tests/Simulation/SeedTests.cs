@@ -59,7 +59,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     /// <summary>These seeds once left a request without the attempt that would have been served. They run with every change.</summary>
     [Theory]
     [InlineData(20_230_194_565)] // a write that only one coordinator has failed waits for a second one to connect
-    [InlineData(20_277_234_005)] // keys that hang do not use up the overdraft that their range needs after the fault
+    [InlineData(20_277_234_005)] // keys that hang do not use up the tokens that their range needs after the fault
     public void The_attempt_budget_fails_no_request_that_could_be_served(ulong seed) =>
         A_schedule_that_once_hurt_somebody_does_so_no_more(seed);
 

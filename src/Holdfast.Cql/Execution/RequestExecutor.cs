@@ -249,7 +249,7 @@ internal sealed partial class RequestExecutor
     public bool CanPay(Request request) => _policy.CanPay(request, _core.Now);
 
     /// <summary>
-    /// While tokens are scarce, an extra attempt goes to a coordinator that serves the range, and may then overdraw the budget. Returns null if
+    /// While tokens are scarce, an extra attempt goes to a coordinator that serves the range, and the range may then pay for it. Returns null if
     /// the usual choice applies.
     /// </summary>
     public Coordinator? Promising(Request request)
@@ -260,7 +260,7 @@ internal sealed partial class RequestExecutor
         }
 
         bool canPay = CanPay(request);
-        return canPay || _policy.CanBorrow(request, _core.Now) ? _loadBalancing.ServingRange(request, mayAskAgain: !canPay) : null;
+        return canPay || _policy.CanRangePay(request, _core.Now) ? _loadBalancing.ServingRange(request, mayAskAgain: !canPay) : null;
     }
 
     /// <summary>

@@ -40,17 +40,26 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     /// <summary>A request that has reached so many coordinators is a trial again only after a pause.</summary>
     private const int TrialsPauseFrom = 3;
 
-    /// <summary>An instance with hardly any requests gets a token within the default deadline. At 10 requests a second, this adds 5 %.</summary>
-    private const double TokensPerSecond = 0.5;
+    /// <summary>The part of a token that a request adds to the budget of its kind.</summary>
+    private const double Share = 1.0 / 6;
 
-    /// <summary>A range with few requests can try two more coordinators within a deadline, and so finds one that has recovered.</summary>
-    private const double RangeTokensPerSecond = 1;
+    /// <summary>The part of a token that a request adds to the budget of its range. It is larger, because these attempts are likely to help.</summary>
+    private const double RangeShare = 0.5;
 
     /// <summary>
-    /// A request that is served at its first attempt adds this to its range. Single keys can hang in a range that works, such as those whose
-    /// read repair waits for a full disk. They must not use up the retries of the others.
+    /// With at most this many requests in ten seconds, a kind is quiet. A request must then find out by itself that a stall is over, because no
+    /// other request may come before its deadline.
     /// </summary>
-    private const double TokensPerSuccess = 0.5;
+    private const int QuietRequestsMax = 8;
+
+    /// <summary>The reserve of a busier kind, for each request of ten seconds. With <see cref="Share"/>, a stall stays below 1.5 times its load.</summary>
+    private const double ReserveShare = 0.25;
+
+    /// <summary>It lets a single request try again until its deadline, and adds a token within the default deadline.</summary>
+    private static readonly Reserve s_quietReserve = new(Tokens: 12, TokensPerSecond: 0.5);
+
+    /// <summary>A range with few requests can try two more coordinators within a deadline, and so finds one that has recovered.</summary>
+    private static readonly Reserve s_rangeReserve = new(Tokens: 36, TokensPerSecond: 1);
 
     /// <summary>In a larger ring, several ranges share a budget.</summary>
     private const int RangeBudgets = 1024;
@@ -59,13 +68,16 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     private static readonly (TimeSpan Min, TimeSpan Max) s_trialPause = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(500));
 
     /// <summary>For each kind of request. These alone pay while no coordinator serves that kind.</summary>
-    private readonly AttemptBudget[] _budgets = [.. Enum.GetValues<RequestKind>().Select(_ => new AttemptBudget(TokensPerSecond))];
+    private readonly AttemptBudget[] _budgets = [.. Enum.GetValues<RequestKind>().Select(_ => new AttemptBudget(Share))];
 
     /// <summary>
     /// For each kind and range. These pay only while some requests of the kind are served. So neither a stall that has just ended nor a stall of
     /// other ranges leaves a request without its retry.
     /// </summary>
     private readonly AttemptBudget?[] _rangeBudgets = new AttemptBudget?[RangeBudgets];
+
+    /// <summary>The requests of each kind in the last ten seconds.</summary>
+    private readonly SlidingWindow _requests = new(TimeSpan.FromSeconds(10), RequestKinds.Count);
 
     /// <summary>When an attempt of each kind was last served.</summary>
     private readonly TimeSpan[] _servedAt = new TimeSpan[RequestKinds.Count];
@@ -79,6 +91,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     /// <summary>A new request: budgets are a share of them.</summary>
     public void Request(Request request, bool isSent, TimeSpan now)
     {
+        _requests.Add(now, (int)request.Kind);
         BudgetOf(request).Request(now, isSent);
         RangeBudgetOf(request).Request(now, isSent);
         SpareBudget.Request(now);
@@ -86,17 +99,16 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     }
 
     /// <summary>Extra attempts that the emptier one of the budgets for reads and for writes allows now.</summary>
-    public double Remaining(TimeSpan now) =>
-        Math.Min(_budgets[(int)RequestKind.LocalRead].Remaining(now), _budgets[(int)RequestKind.LocalWrite].Remaining(now));
+    public double Remaining(TimeSpan now) => Math.Min(Remaining(RequestKind.LocalRead, now), Remaining(RequestKind.LocalWrite, now));
 
     /// <summary>True if the request's next attempt is its first that costs the replicas work, or if the budget has a token for it.</summary>
     public bool CanPay(Request request, TimeSpan now) => request.CostlyAttempts == 0 || Payer(request, now) is not null;
 
-    /// <summary>True if the request may have an attempt at a coordinator that serves its range, even if it cannot pay.</summary>
-    public bool CanBorrow(Request request, TimeSpan now) => RangeBudgetOf(request).HasOverdraft(now, request.LastSent);
+    /// <summary>True if the request's range has a token for an attempt at a coordinator that serves the range.</summary>
+    public bool CanRangePay(Request request, TimeSpan now) => RangeBudgetOf(request).Remaining(now, s_rangeReserve) >= 1;
 
-    /// <inheritdoc cref="AttemptBudget.IsScarce"/>
-    public bool IsScarce(Request request, TimeSpan now) => BudgetOf(request).IsScarce(now);
+    /// <summary>True if requests compete for the tokens, so that each of them can expect only one.</summary>
+    public bool IsScarce(Request request, TimeSpan now) => Remaining(request.Kind, now) < s_quietReserve.Tokens / 2;
 
     /// <summary>An attempt was served.</summary>
     public void Served(Attempt attempt, TimeSpan now)
@@ -104,13 +116,8 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
         _servedAt[(int)attempt.Kind] = now;
         if (attempt.Request is { } request)
         {
-            AttemptBudget range = RangeBudgetOf(request);
-            range.Add(request.Attempts == 1 ? TokensPerSuccess : 0);
-            if (request.CostlyAttempts > 1)
-            {
-                range.Rescued(now);
-            }
-
+            // Each retry that helps pays for a second one. So the requests that waited for the end of a fault soon go on together.
+            RangeBudgetOf(request).Add(request.CostlyAttempts > 1 ? 1 : 0);
             ReturnToken(request);
         }
     }
@@ -169,13 +176,27 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
             return null;
         }
 
-        if (BudgetOf(request).HasRoom(now, yields: request.CostlyAttempts > 1))
+        // Further attempts leave some tokens to the second attempts of other requests, which are more likely to help.
+        double kept = request.CostlyAttempts > 1 ? ReserveOf(request.Kind, now).Tokens / 6 : 0;
+        if (Remaining(request.Kind, now) >= 1 + kept)
         {
             return BudgetOf(request);
         }
 
+        // Any served request is a weak sign that an attempt will help. So most of the range's reserve is kept for coordinators that serve the range.
         AttemptBudget range = RangeBudgetOf(request);
-        return _servedAt[(int)request.Kind] > request.LastSent && range.HasRoom(now) ? range : null;
+        bool isAnyServed = _servedAt[(int)request.Kind] > request.LastSent;
+        return isAnyServed && range.Remaining(now, s_rangeReserve) >= 1 + (s_rangeReserve.Tokens * 2 / 3) ? range : null;
+    }
+
+    private double Remaining(RequestKind kind, TimeSpan now) => _budgets[(int)kind].Remaining(now, ReserveOf(kind, now));
+
+    private Reserve ReserveOf(RequestKind kind, TimeSpan now)
+    {
+        int requests = _requests.Sum(now, (int)kind);
+        return requests <= QuietRequestsMax
+            ? s_quietReserve
+            : new Reserve(Math.Min(s_quietReserve.Tokens, requests * ReserveShare), TokensPerSecond: 0);
     }
 
     /// <summary>True if the request must not spend more tokens now on a range that no coordinator serves.</summary>
@@ -190,7 +211,7 @@ internal sealed class RetryPolicy(CqlClusterOptions options)
     private AttemptBudget BudgetOf(Request request) => _budgets[(int)request.Kind];
 
     private AttemptBudget RangeBudgetOf(Request request) =>
-        _rangeBudgets[request.Kind.KeyWith(request.Set) % RangeBudgets] ??= new AttemptBudget(RangeTokensPerSecond);
+        _rangeBudgets[request.Kind.KeyWith(request.Set) % RangeBudgets] ??= new AttemptBudget(RangeShare);
 }
 
 /// <summary>

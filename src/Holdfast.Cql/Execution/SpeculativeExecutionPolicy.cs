@@ -167,7 +167,7 @@ internal sealed class SpeculativeExecutionPolicy(
             Attempt attempt = attempts[i];
             if (attempt is { IsLate: true, Request: { State: RequestState.Running } request } && attempt.Set == set && attempt.Level == level
                 && request.Out.TrueForAll(other => other.IsLate || other.Coordinator != by) && by.TakesMore && request.Plan.HasTimeAt(core.Now)
-                && (executor.CanPay(request) || policy.CanBorrow(request, core.Now)))
+                && (executor.CanPay(request) || policy.CanRangePay(request, core.Now)))
             {
                 attempt.NextAt = TimeSpan.MaxValue;
                 executor.TrySend(request, by, isSecond: true);

@@ -25,45 +25,59 @@ public sealed class StallTests(ITestOutputHelper output)
         ["quick failures"] = (s_writeFailure, s_readFailure),
         ["no reply to writes"] = (Reply.Silence, null),
         ["writes time out"] = (s_writeTimeout.Late(2_000), null),
+        ["writes time out at once"] = (s_writeTimeout, null),
         ["writes fail quickly"] = (s_writeFailure, null),
     };
 
-    public static MatrixTheoryData<string, int, bool> Stalls => new(s_stalls.Keys, [10, 28, 150], [true, false]);
+    /// <summary>The requests of a second, and how many requests there are for each write.</summary>
+    private static readonly (double Rate, int WriteEvery)[] s_loads = [(1.2, 1), (6, 4), (10, 1), (28, 1), (30, 20), (150, 4)];
+
+    public static IEnumerable<TheoryDataRow<string, double, int, bool>> Stalls =>
+        from stall in s_stalls.Keys
+        from load in s_loads
+        from hasRemote in (bool[])[true, false]
+        select new TheoryDataRow<string, double, int, bool>(stall, load.Rate, load.WriteEvery, hasRemote);
 
     public static MatrixTheoryData<string, string, double> SickNodes =>
         new(["no reply", "writes time out", "writes fail quickly"], ["blind", "paused", "killed", "failing"], [0.5, 2, 10, 150]);
 
     [Theory]
     [MemberData(nameof(Stalls))]
-    public void A_stalled_cluster_gets_at_most_one_and_a_half_times_its_load(string stall, int rate, bool hasRemote)
+    public void A_stalled_cluster_gets_at_most_one_and_a_half_times_its_load(
+        string stall,
+        double rate,
+        int writeEvery,
+        bool hasRemote
+    )
     {
         using RequestSite site = new(hasRemote: hasRemote);
-        SteadyLoad load = new(site, rate, writeEvery: rate == 150 ? 4 : 1);
+        SteadyLoad load = new(site, rate, writeEvery);
         site.Run(10);
         TimeSpan began = site.Now;
         site.Transport.Script = asked => ReplyOf(stall, asked);
         site.Run(30);
 
-        double[] loads = [.. LoadUntil(began + s_firstPart), .. LoadUntil(site.Now)];
-        output.WriteLine(
-            FormattableString.Invariant(
-                $"{stall}, {rate}/s, remote {hasRemote}: in 10 s all {loads[0]:0.00}, writes {loads[1]:0.00}; in 30 s all {loads[2]:0.00}, writes {loads[3]:0.00}"
-            )
-        );
-        Assert.All(loads, times => Assert.InRange(times, 0, LoadMax));
-
-        // The load of a healthy cluster has probes too.
-        double[] LoadUntil(TimeSpan until)
+        foreach (TimeSpan until in (TimeSpan[])[began + s_firstPart, site.Now])
         {
             IReadOnlyList<LoadedRequest> requests = load.Arrived(began, until);
             Asked[] sent = Executed(began, until);
+            double queries = sent.Count(asked => !asked.IsProbe) / (double)requests.Count;
+            double writes = sent.Count(asked => asked.Timestamp is not null) / (double)requests.Count(request => request.IsWrite);
+
+            // The load of a healthy cluster has probes too.
             double usualProbes =
                 Executed(began - s_firstPart, began).Count(asked => asked.IsProbe) * ((until - began) / s_firstPart);
-            return
-            [
-                sent.Length / (requests.Count + usualProbes),
-                sent.Count(asked => asked.Timestamp is not null) / (double)requests.Count(request => request.IsWrite),
-            ];
+            double withProbes = sent.Length / (requests.Count + usualProbes);
+            output.WriteLine(
+                FormattableString.Invariant(
+                    $"{stall}, {rate}/s, one write in {writeEvery}, in {(until - began).TotalSeconds:0} s: queries {queries:0.00}, writes {writes:0.00}, with probes {withProbes:0.00}"
+                )
+            );
+            Assert.InRange(queries, 0, LoadMax);
+            Assert.InRange(writes, 0, LoadMax);
+
+            // Probes come at a rate of their own, which a load of a few requests a second does not outweigh.
+            Assert.True(rate < 10 || withProbes <= LoadMax);
         }
 
         Asked[] Executed(TimeSpan from, TimeSpan until) =>
