@@ -50,11 +50,16 @@ internal static class RedisCommandNames
         slowlog|reset
         """.ReplaceLineEndings(" ").Split(' ');
 
-    /// <param name="name">In small letters. It can have a subcommand, as in <c>config|set</c>. The commands of modules have a dot.</param>
+    /// <summary>The other commands that have subcommands.</summary>
+    private static readonly string[] s_lackedContainers = """
+        acl backup bless commandlog function himport hotkeys object sentinel xgroup xinfo
+        """.Split(' ');
+
+    /// <param name="name">In small letters. It can have a subcommand, as in <c>config|set</c>.</param>
     public static bool Contains(string name) =>
         name.Split('|') switch
         {
-            [var command] => s_commands.Contains(command) || command.Contains('.', StringComparison.Ordinal),
+            [var command] => s_commands.Contains(command) || IsOfModule(command),
             [var command, var first] when HasSubcommands(command) => first == "help" || s_subcommands.Contains(name),
             [var command, _] => Contains(command),
             _ => false,
@@ -63,6 +68,15 @@ internal static class RedisCommandNames
     /// <summary>Whether an unknown name is more likely a typing error than a command of a later release.</summary>
     public static bool IsMisspelled(string name) =>
         !Contains(name) && s_commands.Concat(s_subcommands).Any(known => Spelling.IsWithin(edits: 1, name, known));
+
+    /// <summary>Whether the text after a bar is an argument, as in <c>select|0</c>, and no subcommand.</summary>
+    public static bool HasArgument(string name) =>
+        name.Split('|') is [var command, _]
+        && !HasSubcommands(command)
+        && !s_lackedContainers.Contains(command)
+        && !IsOfModule(command);
+
+    private static bool IsOfModule(string command) => command.Split('.') is [not "", .., not ""];
 
     private static bool HasSubcommands(string command) =>
         s_subcommands.Any(name => name.StartsWith($"{command}|", StringComparison.Ordinal));

@@ -134,6 +134,10 @@ internal sealed class RedisUserLine
             case ['-', not '@', ..] when !RedisCommandNames.Contains(lower[1..]):
             case ['+', not '@', ..] when RedisCommandNames.IsMisspelled(lower[1..]):
                 throw new FormatException(RedisCommandNames.Mistake);
+            case ['-', not '@', ..] when RedisCommandNames.HasArgument(lower[1..]):
+                throw new FormatException(
+                    "forbids only the first argument of a command, which Redis refuses too: forbid the whole command"
+                );
             case ['+' or '-', _, ..]:
                 _commands.Add(lower);
                 break;

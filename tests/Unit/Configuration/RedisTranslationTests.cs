@@ -51,6 +51,8 @@ public sealed class RedisTranslationTests
     [InlineData("--user default on >hunter2 ~* &* +@all -flushal", "names a command")]
     [InlineData("--user default on >hunter2 ~* &* +@all -dangerous", "names a command")]
     [InlineData("--user default on >hunter2 ~* &* +@all -config|sett", "names a command")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -flushall|async", "only the first argument")]
+    [InlineData("--user default on >hunter2 ~* &* +@all -flushall.", "names a command")]
     [InlineData("--user default on >hunter2 ~* &* +gett", "names a command")]
     [InlineData("--rename-command FLUSHAL hunter2", "names a command")]
     [InlineData("--rename-command config|set hunter2", "names a command")]
