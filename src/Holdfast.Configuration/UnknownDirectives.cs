@@ -11,8 +11,8 @@ internal static class UnknownDirectives
         """.Split(' ');
 
     private static readonly string[] s_wordsOfAccess = """
-        access acl allow auth bind blacklist cert command crypt deny firewall forbid listen login pass perm protect read-only readonly
-        require restrict role secret secur ssl tls token user whitelist
+        access acl allow auth bind blacklist cert command crypt deny firewall forbid include listen login pass perm protect read-only
+        readonly rename require restrict role secret secur ssl tls token user whitelist
         """.ReplaceLineEndings(" ").Split(' ');
 
     private static readonly string[] s_ownOptions =
@@ -24,9 +24,12 @@ internal static class UnknownDirectives
         : Array.Find(s_vital, name => Spelling.IsWithin(edits: name.Length > 4 ? 2 : 1, line.Name, name)) is { } meant
             ? $"Holdfast knows no such setting of Redis: did you mean '{meant}'?"
         : !HasFormOfDirective(line) ? "Holdfast knows no such setting of Redis: correct it, or remove it"
-        : s_wordsOfAccess.Any(word => line.Name.Contains(word, StringComparison.Ordinal))
+        : MayRestrictAccess(line.Name)
             ? "Holdfast knows no such setting of Redis, and by its name it may restrict access: remove it if the sessions are safe without it"
         : null;
+
+    public static bool MayRestrictAccess(string name) =>
+        s_wordsOfAccess.Any(word => name.Contains(word, StringComparison.Ordinal));
 
     private static bool HasFormOfDirective(RedisLine line) =>
         line is { Name: [>= 'a' and <= 'z', ..], Values: [_, ..] }

@@ -45,6 +45,10 @@ public sealed class RedisTranslationTests
     [InlineData("--inclued hunter2", "did you mean 'include'")]
     [InlineData("--client-allowlist hunter2", "may restrict access")]
     [InlineData("--enable-auth hunter2", "may restrict access")]
+    [InlineData("--tcp-allowlist hunter2", "may restrict access")]
+    [InlineData("--set-password hunter2", "may restrict access")]
+    [InlineData("--rename FLUSHALL hunter2", "may restrict access")]
+    [InlineData("--include-dir hunter2", "may restrict access")]
     [InlineData("--role hunter2 +get", "may restrict access")]
     [InlineData("--hunter2: x", "argument 1: Holdfast knows no such")]
     [InlineData("--preload-file rdb:hunter2", "cannot read the files of Redis")]
@@ -99,6 +103,31 @@ public sealed class RedisTranslationTests
         Assert.Empty(errors);
         Assert.Equal("argument 5: Holdfast knows no such setting of Redis, and ignores it", warnings[^1]);
         Assert.DoesNotContain("hunter2", string.Concat(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--cluster-allow-reads-when-down")]
+    [InlineData("--replica-read-only")]
+    [InlineData("--commandlog-reply-larger-than")]
+    [InlineData("--acllog-max-len")]
+    [InlineData("--lazyfree-lazy-user-del")]
+    [InlineData("--lua-enable-insecure-api")]
+    [InlineData("--lua-replicate-commands")]
+    [InlineData("--rdma-bind")]
+    public void A_setting_of_a_feature_that_Holdfast_lacks_restricts_nothing(string flag) =>
+        Assert.Empty(Load([flag, "yes"]).Errors);
+
+    [Theory]
+    [InlineData("--unixsocketgroup www-data --unixsocket /run/r.sock", "www-data")]
+    [InlineData("--unixsocketgroup www-data", null)]
+    [InlineData("--unixsocket /run/r.sock --unixsocketgroup www-data --unixsocket ", null)]
+    [InlineData("--unixsocket /run/r.sock --unixsocketgroup ", null)]
+    public void The_group_of_the_socket_counts_only_with_a_socket(string line, string? group)
+    {
+        var (options, errors, _, _) = Load(line.Split(' '));
+
+        Assert.Empty(errors);
+        Assert.Equal(group, options.Redis.SocketGroup);
     }
 
     [Fact]
