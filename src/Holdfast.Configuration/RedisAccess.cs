@@ -8,6 +8,9 @@ namespace Holdfast.Configuration;
 /// <param name="hasAllChannelsAtFirst">True for <c>acl-pubsub-default allchannels</c>.</param>
 internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirst)
 {
+    /// <summary>Takes the place of <c>requirepass</c> in an <c>aclfile</c>.</summary>
+    public const string PasswordLine = "user default on >PASSWORD ~* &* +@all";
+
     private static readonly string[] s_flushes = ["FLUSHDB", "FLUSHALL"];
 
     /// <summary>What HTTP offers too.</summary>
@@ -82,8 +85,9 @@ internal sealed class RedisAccess(string? requirePass, bool hasAllChannelsAtFirs
         if (Default is null && requirePass is not null)
         {
             throw new FormatException(
-                "Holdfast cannot honour this: that file has no user 'default', so Redis ignores requirepass, and your clients may send no password. "
-                    + "Remove requirepass to serve them as Redis does. To require the password, add 'user default on >PASSWORD ~* &* +@all' to that file"
+                "Holdfast cannot honour this: that file has no user 'default', so Redis ignores requirepass, and serves everybody without a password. "
+                    + $"Add '{PasswordLine}' to that file, and check that your clients send the password. "
+                    + "If all clients log in with a user name, add 'user default off' instead"
             );
         }
     }

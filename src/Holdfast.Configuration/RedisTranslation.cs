@@ -77,7 +77,11 @@ internal sealed class RedisTranslation
         if (redis.IsProtected && !options.RequiresLogin && !Hosts.AreLoopback(redis.ListenAddress))
         {
             redis.ListenAddress = "localhost";
-            Warnings.Add("protected-mode: only clients on loopback are served: set requirepass to serve the others");
+            var remedy =
+                _last.ContainsKey("aclfile") && !Has("aclfile", "")
+                    ? $"write '{RedisAccess.PasswordLine}' in the aclfile"
+                    : "set requirepass";
+            Warnings.Add($"protected-mode: only clients on loopback are served: {remedy} to serve the others");
         }
 
         if (

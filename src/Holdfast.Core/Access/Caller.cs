@@ -27,6 +27,9 @@ internal sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> 
     /// <summary>The patterns of the channels of a user of a <c>redis.conf</c>. Null if the prefixes also hold for channels.</summary>
     public IReadOnlyList<byte[]>? Channels { get; init; }
 
+    /// <summary>Whether a <c>redis.conf</c> or its <c>aclfile</c> describes this caller, and not the access file.</summary>
+    public bool IsRedisUser => Channels is not null;
+
     /// <summary>Returns those of the needed rights that the caller does not have for a key.</summary>
     public Rights FindMissing(Rights needed, ReadOnlySpan<byte> key)
     {

@@ -63,6 +63,8 @@ internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
         new(
             RefusalKind.Right,
             $"the caller {caller.Name} may not {AccessList.ToText(missing)} this key",
-            "Check the rights and the key prefixes in its line of the access file."
+            caller.IsRedisUser
+                ? "Check its line in the configuration of Redis."
+                : "Check the rights and the key prefixes in its line of the access file."
         );
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.Configuration;
 using Xunit;
 
@@ -170,6 +171,38 @@ public sealed class RedisTranslationTests
         Assert.Empty(errors);
         Assert.True(options.RequiresLogin);
         Assert.NotNull(options.Users!.LogIn(Holdfast.Access.AccessList.CredentialOf("hunter2"u8), "app"));
+    }
+
+    [Theory]
+    [InlineData("--requirepass hunter2")]
+    [InlineData("--protected-mode yes")]
+    public void The_first_advice_on_an_aclfile_without_default_closes_the_store(string flags)
+    {
+        using TemporaryFolder folder = new();
+        var file = folder.Write("users.acl", "user app on >apps ~* +@all\n");
+        string[] arguments = ["--aclfile", file, .. flags.Split(' ')];
+        var before = Load(arguments);
+        var advice = Assert.Single([.. before.Errors, .. before.Warnings]);
+        var line = Regex.Match(advice, "'(user default [^']+)'");
+        Assert.True(line.Success, advice);
+        Assert.DoesNotContain("emove requirepass", advice[..line.Index], StringComparison.Ordinal);
+
+        File.AppendAllText(file, line.Groups[1].Value.Replace("PASSWORD", "hunter2", StringComparison.Ordinal));
+        var (options, errors, _, _) = Load(arguments);
+
+        Assert.Empty(errors);
+        Assert.True(options is { RequiresLogin: true, Redis: { Password: "hunter2", ListenAddress: "::" } });
+    }
+
+    [Fact]
+    public void A_user_without_a_right_is_sent_to_its_own_line()
+    {
+        var users = Load("--user app on >hunter2 %R~sess:* +@all".Split(' ')).Options.Users!;
+        var caller = users.Find(users.LogIn(Holdfast.Access.AccessList.CredentialOf("hunter2"u8), "app"))!;
+
+        var refusal = Holdfast.Limiting.Refusal.Forbidden(caller, Holdfast.Access.Rights.Write);
+
+        Assert.Contains("in the configuration of Redis", refusal.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]
