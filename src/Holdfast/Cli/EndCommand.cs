@@ -200,7 +200,7 @@ internal static partial class EndCommand
                     + "they may not have been searched: correct its prefix or database, or search them with --starting-with."
                 : null,
             total.Matched > 0 ? null
-            : request.Attribute is not null && total.Examined == 0
+            : request.Attribute is not null && total is { Searched: > 0, Examined: 0 }
                 ? "Holdfast has recognized no key as a session. Add --starting-with and the prefix of your sessions."
             : request.Attribute is not null
                 ? "no session has this attribute with this value. Check both. A name within an object is written as in user.id."

@@ -105,6 +105,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
             ]
         );
         await using var client = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        Assert.Contains("no session has this attribute", await EndAsync(holdfast, 1, "--attribute", "user=17"));
         await client.AskAsync("SET", $"blog:{0:x32}", """{"user":17}""");
         Assert.Contains("recognized no key as a session", await EndAsync(holdfast, 1, "--attribute", "user=17"));
         await client.AskAsync("SET", "shop:an.id.that.the.site.makes", """{"user":17}""");
