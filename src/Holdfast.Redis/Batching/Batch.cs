@@ -126,6 +126,7 @@ internal sealed class Batch : Work
                 break;
         }
 
+        DropUnusedReplies();
         Release();
     }
 
@@ -237,6 +238,18 @@ internal sealed class Batch : Work
             command.Reserved = _replyBytes > BufferBudget.ExemptBytes ? Transaction.TakeReservation(command.Reply.Size) : 0;
             command.Reply = Sharing == Sharing.Shared ? command.Reply.Copy() : command.Reply;
             command.IsFinished = true;
+        }
+    }
+
+    /// <summary>The replies of a failed attempt refer to values that the budget no longer counts.</summary>
+    private void DropUnusedReplies()
+    {
+        foreach (var command in _commands)
+        {
+            if (!command.IsFinished || command.Failure is not null)
+            {
+                command.Reply = default;
+            }
         }
     }
 

@@ -92,6 +92,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
 
             Reserved += _commands[_answered].Reserved;
             Write(dispatcher.End(_commands[_answered]));
+            _commands[_answered].Reply = default; // or its value would stay in memory until the last command has its reply
         }
 
         if (_answered == _count)
