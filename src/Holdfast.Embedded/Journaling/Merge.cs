@@ -12,6 +12,7 @@ internal static class Merge
     /// <exception cref="RocksDbException">It failed, and RocksDB may refuse writes until it is reopened.</exception>
     public static MergeMark Run(Generation generation, RocksDatabase database, MergeMark before)
     {
+        database.WaitForCompactions();
         using WriteBatch batch = new();
         (int format, long batchBytes) = (before.TablesFormat, 0);
         ILookup<KeyRange, JournalRecord> high = generation.GroupHighRecords();

@@ -1,3 +1,5 @@
+using Holdfast.Systems;
+
 namespace Holdfast.Embedded.RocksDb;
 
 /// <summary>
@@ -17,6 +19,9 @@ internal sealed class CompactionPace(TimeProvider time)
     /// <summary>A pause after each entry would cost more than the entry.</summary>
     private const long BytesPerPause = 256 * 1024;
 
+    /// <summary>With ample memory, RocksDB's own limit on new files comes first for values of up to 8 MiB.</summary>
+    private const long MostCursorBytes = 160 * 1024 * 1024;
+
     private readonly Lock _lock = new();
     private long _bytes;
     private long _resumedAt;
@@ -30,8 +35,21 @@ internal sealed class CompactionPace(TimeProvider time)
         set => _hasSpace = value;
     }
 
+    public MemoryBudget Memory { get; init; } = MemoryBudget.OfProcess;
+
+    /// <summary>
+    /// Whether the new files have such large entries that another file must wait for a compaction. Each compaction and each walk over the
+    /// keys holds one entry of every new file in memory.
+    /// </summary>
+    public bool MustMergeWait { get; private set; }
+
     /// <summary>Call this after each merge. If new files pile up, the writes come faster than paced compactions can follow.</summary>
-    public void NoteFiles(IEnumerable<TableFile> files) => _isBehind = files.Count(file => file.Level == 0) > MostNewFiles;
+    public void NoteFiles(IEnumerable<TableFile> files)
+    {
+        List<TableFile> newFiles = [.. files.Where(file => file.Level == 0)];
+        MustMergeWait = newFiles.Sum(file => file.Bytes / Math.Max(file.Entries, 1)) > Memory.Fit(MostCursorBytes);
+        _isBehind = MustMergeWait || newFiles.Count > MostNewFiles;
+    }
 
     /// <summary>Counts an entry that a compaction writes. Returns how long the compaction must pause, which is usually zero.</summary>
     public TimeSpan PauseAfter(long bytes)

@@ -202,6 +202,18 @@ internal sealed unsafe class RocksDatabase(nint database, ExpiryCompactionFilter
         Pace.NoteFiles(ListFiles());
     }
 
+    /// <summary>Blocks while another new file would cost too much memory, and a running compaction may change that.</summary>
+    public void WaitForCompactions()
+    {
+        while (Pace.MustMergeWait && Property("rocksdb.num-running-compactions") > 0)
+        {
+#pragma warning disable RS0030 // A merge has its own thread, and RocksDB's C API reports no end of a compaction.
+            Thread.Sleep(TimeSpan.FromMilliseconds(10));
+#pragma warning restore RS0030
+            Pace.NoteFiles(ListFiles());
+        }
+    }
+
     /// <summary>
     /// Turns on compactions, which are off while the store opens, and after that on a full disk. If this fails, the next call tries again.
     /// </summary>

@@ -22,13 +22,7 @@ public sealed class LargeStoreTests : IDisposable
         const int ValueBytes = 4 << 10;
         var batches = Enumerable.Range(0, 3 * MemoryBytes / ValueBytes).Chunk(64).ToList();
 
-        // .NET derives these two from the limit of a container.
-        (string, string)[] settings =
-        [
-            s_redis,
-            ("DOTNET_GCTotalPhysicalMemory", $"{MemoryBytes:x}"),
-            ("DOTNET_GCHeapHardLimit", $"{MemoryBytes / 4 * 3:x}"),
-        ];
+        var settings = InContainerOf(MemoryBytes);
         await using (var crashing = await StartEmbeddedAsync(settings))
         {
             await using var writer = await RedisSocket.ConnectAsync(crashing.Redis!);
@@ -53,6 +47,54 @@ public sealed class LargeStoreTests : IDisposable
         }
 
         static string ValueOf(int user) => new Random(user).GetHexString(ValueBytes);
+    }
+
+    [Fact]
+    public async Task The_largest_values_leave_room_in_a_container_of_512_MiB()
+    {
+        const int MemoryBytes = 512 << 20;
+        const int Clients = 4;
+        const int KeysPerClient = 30;
+        var value = new string('v', 8_000_000);
+        await using var holdfast = await StartEmbeddedAsync(InContainerOf(MemoryBytes));
+
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(client => Task.Run(() => WriteAndReadAsync(client))));
+
+        Assert.InRange(ReadBytesOf(holdfast, "VmHWM:"), 1, MemoryBytes);
+
+        async Task WriteAndReadAsync(int client)
+        {
+            await using var redis = await RedisSocket.ConnectAsync(holdfast.Redis!);
+            for (var key = 0; key < KeysPerClient; key++)
+            {
+                Assert.Equal("+OK\r\n", await AskUntilThereIsRoomAsync(redis, "SET", $"{client}:{key}", value));
+                Assert.StartsWith(
+                    "$8000000",
+                    await AskUntilThereIsRoomAsync(redis, "GET", $"{client}:{key / 2}"),
+                    StringComparison.Ordinal
+                );
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_pipeline_reads_more_than_the_memory_of_the_server()
+    {
+        const int Keys = 120;
+        var value = new string('v', 2_000_000);
+        await using var holdfast = await StartEmbeddedAsync(InContainerOf(256 << 20));
+        await using var redis = await RedisSocket.ConnectAsync(holdfast.Redis!);
+        for (var key = 0; key < Keys; key++)
+        {
+            Assert.Equal("+OK\r\n", await redis.AskAsync("SET", $"{key}", value));
+        }
+
+        await redis.SendAsync(string.Concat(Enumerable.Range(0, Keys).Select(key => RedisSocket.Encode("GET", $"{key}"))));
+
+        for (var key = 0; key < Keys; key++)
+        {
+            Assert.StartsWith("$2000000", await redis.ReadReplyAsync(), StringComparison.Ordinal);
+        }
     }
 
     [Theory]
@@ -95,11 +137,27 @@ public sealed class LargeStoreTests : IDisposable
     private static string IdOf(int user) => $"sess:{user:x32}";
 
     /// <summary>Leaves out the memory that holds files, because the kernel can free it at any time.</summary>
-    private static long AnonymousBytesOf(HoldfastProcess holdfast)
+    /// <summary>.NET derives its two settings from the limit of a container.</summary>
+    private static (string, string)[] InContainerOf(int bytes) =>
+        [s_redis, ("DOTNET_GCTotalPhysicalMemory", $"{bytes:x}"), ("DOTNET_GCHeapHardLimit", $"{bytes / 4 * 3:x}")];
+
+    private static async Task<string> AskUntilThereIsRoomAsync(RedisSocket redis, params string[] command)
     {
-        var line = File.ReadLines($"/proc/{holdfast.Id}/status")
-            .Single(one => one.StartsWith("RssAnon:", StringComparison.Ordinal));
-        return long.Parse(line["RssAnon:".Length..^"kB".Length], CultureInfo.InvariantCulture) << 10;
+        var reply = await redis.AskAsync(command);
+        for (var attempt = 0; attempt < 100 && reply.StartsWith("-LOADING", StringComparison.Ordinal); attempt++)
+        {
+            reply = await redis.AskAsync(command);
+        }
+
+        return reply;
+    }
+
+    private static long AnonymousBytesOf(HoldfastProcess holdfast) => ReadBytesOf(holdfast, "RssAnon:");
+
+    private static long ReadBytesOf(HoldfastProcess holdfast, string field)
+    {
+        var line = File.ReadLines($"/proc/{holdfast.Id}/status").Single(one => one.StartsWith(field, StringComparison.Ordinal));
+        return long.Parse(line[field.Length..^"kB".Length], CultureInfo.InvariantCulture) << 10;
     }
 
     private Task<HoldfastProcess> StartEmbeddedAsync((string, string)[] settings) =>

@@ -47,6 +47,26 @@ public sealed class CompactionPaceTests
         Assert.InRange(Compact(seconds: 10).TotalSeconds, 9.9, 10);
     }
 
+    [Theory]
+    [InlineData(384, 4, 1, false)]
+    [InlineData(384, 5, 1, true)]
+    [InlineData(384, 20, 1000, false)]
+    [InlineData(4096, 20, 1, false)]
+    public void A_merge_waits_only_if_one_entry_of_each_new_file_takes_much_of_the_memory(
+        int heapMebibytes,
+        int files,
+        int entries,
+        bool waits
+    )
+    {
+        CompactionPace pace = new(_time) { HasSpace = true, Memory = new((long)heapMebibytes << 20) };
+        TableFile file = new("", Level: 0, Bytes: 8_000_000, entries, Tombstones: 0);
+
+        pace.NoteFiles([.. Enumerable.Repeat(file, files), .. Enumerable.Repeat(file with { Level = 6 }, 100)]);
+
+        Assert.Equal(waits, pace.MustMergeWait);
+    }
+
     private static IEnumerable<TableFile> Files(int level, int count) =>
         Enumerable.Repeat(new TableFile("", level, 1, 1, 0), count);
 
