@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Embedded.Commit;
 using Holdfast.Embedded.Journaling;
 using Holdfast.Embedded.Renewals;
@@ -9,6 +10,7 @@ namespace Holdfast.Embedded;
 
 /// <summary>Reads several entries at one moment. If any key is not cached, all keys are read from a snapshot.</summary>
 /// <remarks>An expiry that a renewal has changed only in memory is that of the moment at which its key is read.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim without a wait handle owns nothing.")]
 internal sealed class SnapshotReader(
     EntryReader reader,
     RecentWrites recent,
@@ -19,6 +21,12 @@ internal sealed class SnapshotReader(
 {
     /// <summary>Pages have stamps, and so need no common moment. To read so many one by one costs less than a change of threads.</summary>
     private const int FewPages = 4;
+
+    /// <summary>A read of more bytes is a long one.</summary>
+    private const long MaxShortBytes = 1024 * 1024;
+
+    /// <summary>Long reads leave one thread of the pool to short reads, new connections and health checks.</summary>
+    private readonly SemaphoreSlim _longReads = new(Math.Max(1, Environment.ProcessorCount - 1));
 
     public ValueTask<Snapshot> ReadAsync(
         IReadOnlyList<SessionKey> keys,
@@ -80,13 +88,37 @@ internal sealed class SnapshotReader(
             return Snapshot.Failed(WriteResult.Unavailable(CurrentDatabase.Reopening));
         }
 
+        if (TryRead(database, keys, wantsValue, MaxShortBytes) is { } snapshot)
+        {
+            return snapshot;
+        }
+
+        await _longReads.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await Task.Yield(); // to the end of the pool's queue
+            return TryRead(database, keys, wantsValue, long.MaxValue)!.Value;
+        }
+        finally
+        {
+            _longReads.Release();
+        }
+    }
+
+    /// <summary>Returns null if the entries have more bytes than that.</summary>
+    private Snapshot? TryRead(RocksDatabase database, IReadOnlyList<SessionKey> keys, WantsValue wantsValue, long maxBytes)
+    {
         while (true)
         {
             int drops = database.Drops;
             Snapshot snapshot = new(WriteResult.Ok, new Entry?[keys.Count]) { Expired = new ExpiredEntry?[keys.Count] };
             try
             {
-                Fill(snapshot, database, keys, wantsValue);
+                if (!TryFill(snapshot, database, keys, wantsValue, maxBytes))
+                {
+                    snapshot.DisposeValues();
+                    return null;
+                }
             }
             catch (RocksDbException error)
             {
@@ -104,7 +136,13 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private void Fill(Snapshot result, RocksDatabase database, IReadOnlyList<SessionKey> keys, WantsValue wantsValue)
+    private bool TryFill(
+        Snapshot result,
+        RocksDatabase database,
+        IReadOnlyList<SessionKey> keys,
+        WantsValue wantsValue,
+        long maxBytes
+    )
     {
         // Before the snapshot, so that the cache refuses a value that has been replaced since.
         long[] cacheVersions = new long[keys.Count];
@@ -115,7 +153,7 @@ internal sealed class SnapshotReader(
 
         using PinnedRenewals pinnedRenewals = renewals.Pin();
         using StoreSnapshot snapshot = recent.TakeSnapshot(database);
-        long nowMs = reader.NowMs;
+        (long nowMs, long bytes) = (reader.NowMs, 0);
         Span<byte> digest = stackalloc byte[EntryKey.DigestBytes];
         for (int index = 0; index < keys.Count; index++)
         {
@@ -124,6 +162,12 @@ internal sealed class SnapshotReader(
             if (pinned.Bytes.IsEmpty)
             {
                 continue;
+            }
+
+            // A single key would only be read twice.
+            if ((bytes += pinned.Bytes.Length) > maxBytes && keys.Count > 1)
+            {
+                return false;
             }
 
             long writeId = EntryKey.WriteIdOf(pinned.Bytes);
@@ -146,5 +190,7 @@ internal sealed class SnapshotReader(
                 };
             }
         }
+
+        return true;
     }
 }

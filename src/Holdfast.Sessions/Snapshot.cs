@@ -1,6 +1,6 @@
 namespace Holdfast.Sessions;
 
-/// <summary>Says whether the caller of a read wants a value, and has room for it. Any thread may ask.</summary>
+/// <summary>Says whether the caller of a read wants a value, and has room for it. Any thread may ask, also twice for a key.</summary>
 /// <param name="index">Of the key, among those of the read.</param>
 /// <param name="length">Of the value.</param>
 internal delegate bool WantsValue(int index, int length);

@@ -7,6 +7,9 @@ namespace Holdfast.Transactions;
 internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int maxValueBytes) : IDisposable
 {
     private readonly Lock _lock = new();
+
+    /// <summary>What each key has added to the bytes. A store that begins its read again asks again.</summary>
+    private readonly int[] _lengths = new int[wanted.Count];
     private long _bytes;
     private long _reserved;
     private bool _isClosed;
@@ -27,7 +30,8 @@ internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int
                 return false;
             }
 
-            _bytes += length;
+            _bytes += length - _lengths[index];
+            _lengths[index] = length;
             HasRefused = HasRefused || _isClosed || !budget.TryCover(ref _reserved, _bytes);
             return !HasRefused;
         }

@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Holdfast.Sessions;
 using Holdfast.Threading;
 using Xunit;
 
@@ -56,6 +59,45 @@ public sealed class LargeReplyTests
 
         Assert.All(replies, reply => Assert.StartsWith($"${ValueBytes}", reply, StringComparison.Ordinal));
         Assert.InRange(CountReadKeys(), s_keys.Length, 3 * s_keys.Length);
+    }
+
+    [Fact]
+    public async Task A_read_that_the_store_begins_again_is_counted_once()
+    {
+        await using var server = await StartAsync();
+        await using var client = await server.ConnectAsync();
+        await using var holder = await HoldAsync(server, Budget / 2);
+
+        Assert.StartsWith(Later, await client.AskAsync(["MGET", .. s_keys[..7]]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Long_reads_leave_a_thread_to_the_others()
+    {
+        await using var server = await StartAsync();
+        SessionKey[] keys = [.. s_keys[..3].Select(key => new SessionKey(Encoding.UTF8.GetBytes(key)))];
+        var (running, allowed) = (0, Math.Max(1, Environment.ProcessorCount - 1));
+        ConcurrentBag<int> seen = [];
+
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 4 * Environment.ProcessorCount)
+                .Select(_ => _recorder.Store.ReadManyAsync(keys, Linger, CancellationToken.None).AsTask())
+        );
+
+        Assert.InRange(seen.Max(), 1, allowed);
+
+        bool Linger(int index, int length)
+        {
+            if (index == keys.Length - 1)
+            {
+                seen.Add(Interlocked.Increment(ref running));
+                SpinWait.SpinUntil(() => Volatile.Read(ref running) > allowed, TimeSpan.FromMilliseconds(50));
+                Interlocked.Decrement(ref running);
+            }
+
+            return false;
+        }
     }
 
     [Fact]
