@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Sessions;
 
 namespace Holdfast.Operations;
 
 /// <summary>The sizes of the databases for <c>INFO</c>, the metrics and the status. Thread-safe.</summary>
 /// <remarks>Tools ask every second, and some clients on each connection. So a count that was costly is reused for a while.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim without a wait handle owns nothing.")]
 internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
 {
     private const int CostlyKeys = 1000;
@@ -22,6 +24,13 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
 
     /// <summary>For each of those counts, the timestamp from which it is too old.</summary>
     private readonly long[] _staleFrom = new long[Databases.Count + 1];
+
+    /// <summary>Lets one <c>DBSIZE</c> count at a time, and guards <see cref="_numbered"/>.</summary>
+    private readonly SemaphoreSlim _counting = new(1);
+
+    /// <summary>The last count of <see cref="CountOrEstimateAsync"/> for each database, with its place among the counts that have begun.</summary>
+    private readonly Dictionary<int, (KeyCount Count, long Number)> _numbered = [];
+    private long _begunCounts;
 
     /// <summary>The last estimate of <see cref="CountOrEstimateAsync"/> for each database. A flush replaces the whole dictionary.</summary>
     private ConcurrentDictionary<int, (KeyCount Count, long StaleFrom)> _estimates = [];
@@ -59,7 +68,7 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
             return last.Count;
         }
 
-        var count = await listing.CountAsync(database, cancellationToken);
+        var count = await CountFromNowAsync(database, cancellationToken);
         if (count is { Keys: > KeyCount.ExactUpTo, IsMoving: false })
         {
             estimates[database] = (count, StaleFrom([(database, count)], started));
@@ -75,6 +84,31 @@ internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
         {
             Array.Clear(_latest);
             _estimates = [];
+        }
+    }
+
+    /// <summary>Returns a count that has begun after this call. All callers that come during a count share the next one.</summary>
+    private async ValueTask<KeyCount> CountFromNowAsync(int database, CancellationToken cancellationToken)
+    {
+        var begunBefore = Volatile.Read(ref _begunCounts);
+        await _counting.WaitAsync(cancellationToken);
+        try
+        {
+            if (
+                !_numbered.TryGetValue(database, out var last)
+                || last.Number <= begunBefore
+                || last.Count.Result.Status != StoreStatus.Ok
+            )
+            {
+                var number = Interlocked.Increment(ref _begunCounts);
+                _numbered[database] = last = (await listing.CountAsync(database, cancellationToken), number);
+            }
+
+            return last.Count;
+        }
+        finally
+        {
+            _counting.Release();
         }
     }
 

@@ -52,6 +52,26 @@ public sealed class KeyspaceCountsTests
     }
 
     [Fact]
+    public async Task Callers_of_DBSIZE_that_come_during_a_count_share_the_next_one()
+    {
+        TaskCompletionSource<KeyCount> first = new();
+        var answer = first.Task;
+        Listing listing = new(() => answer);
+        KeyspaceCounts counts = new(listing, new FakeTimeProvider());
+        var early = counts.CountOrEstimateAsync(0, CancellationToken.None);
+        answer = Task.FromResult(new KeyCount(WriteResult.Ok, 2));
+        var late = Task.WhenAll(
+            Enumerable.Range(0, 20).Select(_ => counts.CountOrEstimateAsync(0, CancellationToken.None).AsTask())
+        );
+
+        first.SetResult(new KeyCount(WriteResult.Ok, 1));
+
+        Assert.Equal(1, (await early).Keys);
+        Assert.All(await late, count => Assert.Equal(2, count.Keys));
+        Assert.Equal(2, listing.Calls);
+    }
+
+    [Fact]
     public async Task Callers_share_a_running_count_and_a_failed_one_is_not_reused()
     {
         TaskCompletionSource<KeyCount> running = new();
