@@ -50,6 +50,10 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
             Client.Caching.NoteBlocked(request.Command!, request.Arguments, isInTransaction: Client.Queued is not null);
             ReportAndFail(request, CachingRequest.Error());
         }
+        else if (request.Refused is { } refused && request.Error == refused.Message)
+        {
+            ReportAndFail(request, refused);
+        }
         else if (request.Error is { } error)
         {
             CountAndFail(request, error);

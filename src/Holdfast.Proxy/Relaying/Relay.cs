@@ -318,9 +318,10 @@ internal sealed class Relay : IDisposable
         {
             _burst.First.Place = null;
             var limit = _context.Services.Limits.BufferedBytes;
-            _burst.First.Error = Errors
-                .Of(isTooLarge ? OperationException.ReadsTooMuch(limit) : OperationException.Busy(limit))
-                .Message;
+            _burst.First.Refused = Errors.Of(
+                isTooLarge ? OperationException.ReadsTooMuch(limit) : OperationException.Busy(limit)
+            );
+            _burst.First.Error = _burst.First.Refused.Message;
         }
     }
 

@@ -66,6 +66,9 @@ internal sealed class Request
     /// <summary>The error that it gets in place of another attempt; null while it may be sent.</summary>
     public string? Error { get; set; }
 
+    /// <summary>The cause of <see cref="Error"/> if that is a limit of the proxy, and no failure of an instance.</summary>
+    public CommandException? Refused { get; set; }
+
     /// <summary>Null unless its last attempt has asked for a receipt.</summary>
     public ReceiptPlace? Place { get; set; }
 

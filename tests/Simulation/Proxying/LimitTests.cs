@@ -52,6 +52,22 @@ public sealed class LimitTests
         );
 
     [Fact]
+    public void A_reply_that_can_never_fit_is_not_told_to_try_again_and_the_connection_stays() =>
+        AtBoth((_, connect) => AskForTooMuchAsync(new(connect())));
+
+    [Fact]
+    public void A_proxy_that_is_too_small_for_a_reply_names_its_limit_and_blames_no_instance() =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var proxy = await site.StartAsync(options => options.Limits.MaxBufferedBytes = 3 * MaxValueBytes / 2);
+
+            await AskForTooMuchAsync(new(proxy.Open()));
+
+            Assert.Contains("beyond limits.max_buffered_bytes", site.Log, StringComparison.Ordinal);
+            Assert.DoesNotContain("no instance could serve it", site.Log, StringComparison.Ordinal);
+        });
+
+    [Fact]
     public void A_client_that_reads_no_reply_is_disconnected_and_holds_up_no_other() =>
         AtBoth(
             async (site, connect) =>
@@ -108,6 +124,19 @@ public sealed class LimitTests
                 return reply;
             }
         );
+
+    private static async Task<string> AskForTooMuchAsync(RedisSocket redis)
+    {
+        await redis.ExpectAsync($"SET a {s_largest} -> +OK", $"SET b {s_largest} -> +OK", "SET small 1 -> +OK");
+
+        await redis.SendAsync(RedisSocket.Encode("MGET", "a", "b") + RedisSocket.Encode("GET", "small"));
+
+        var refusal = await redis.ReadReplyAsync();
+        Assert.StartsWith("-OOM the command needs more bytes than fit into", refusal, StringComparison.Ordinal);
+        Assert.Equal("$1\r\n1\r\n", await redis.ReadReplyAsync());
+        Assert.StartsWith($"${MaxValueBytes}", await redis.AskAsync("GET", "a"), StringComparison.Ordinal);
+        return refusal;
+    }
 
     /// <summary>Each command has about 1 KiB, and increments the counter.</summary>
     private static async Task<RedisSocket> SendBeforeReadingAsync(ProxySite site, SimulatedStream stream, int kibibytes)
