@@ -125,7 +125,9 @@ internal static class Errors
             new(
                 RefusalKind.Right,
                 $"the caller {caller.Name} may not {AccessList.ToText(missing)} this channel",
-                "The key prefixes in its line of the access file hold for channels too. Key events need the rights read and list."
+                caller.IsRedisUser
+                    ? "Check its commands and channels in the configuration of Redis."
+                    : "The key prefixes in its line of the access file hold for channels too. Key events need the rights read and list."
             )
         );
 

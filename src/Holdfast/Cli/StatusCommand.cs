@@ -204,7 +204,7 @@ internal static class StatusCommand
         {
             console.WriteLine($"disk           {Size(disk.FreeBytes)} of {Size(disk.SizeBytes)} free");
             console.WriteLine($"last backup    {(disk.LastBackup is null ? "never" : Time(disk.LastBackup))}");
-            console.WriteLine($"writes         {(disk.TakesWrites ? "accepted" : "refused")}");
+            console.WriteLine($"new keys       {(disk.TakesWrites ? "accepted" : "refused")}");
         }
 
         var instance = status.Instance;

@@ -42,7 +42,7 @@ public sealed class StatusCommandTests
             [
                 "disk           800 MiB of 20 GiB free",
                 "last backup    2026-01-31 23:50Z",
-                "writes         refused",
+                "new keys       refused",
                 "this instance  http://127.0.0.1:8080/, version 0.2.0",
                 "started        2026-01-31 23:50Z",
                 "OUT OF USE     since 2026-01-31 23:50Z: row B moves",
