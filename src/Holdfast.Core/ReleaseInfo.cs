@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Holdfast;
 
-internal static class ReleaseInfo
+public static class ReleaseInfo
 {
     /// <summary>The version without the commit, which only the program's own assembly names.</summary>
     public static string Version { get; } =

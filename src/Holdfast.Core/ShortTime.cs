@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Holdfast;
 
 /// <summary>Times in the answers for operators.</summary>
-internal static class ShortTime
+public static class ShortTime
 {
     /// <summary>The time of today, or the date and time of another day.</summary>
     public static string Format(DateTimeOffset time, DateTimeOffset now) =>

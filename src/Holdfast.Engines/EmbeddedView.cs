@@ -1,4 +1,4 @@
 namespace Holdfast.Engines;
 
 /// <summary>The local disk in the status.</summary>
-internal sealed record EmbeddedView(long FreeBytes, long SizeBytes, DateTimeOffset? LastBackup, bool TakesWrites);
+public sealed record EmbeddedView(long FreeBytes, long SizeBytes, DateTimeOffset? LastBackup, bool TakesWrites);

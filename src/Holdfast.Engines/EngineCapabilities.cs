@@ -1,12 +1,12 @@
-using Holdfast.Configuration;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines;
 
 /// <summary>What an engine offers to operators. Each operation is null if the engine lacks it.</summary>
 /// <param name="Store">Those of the open store. Before it is open, those that follow from the configuration.</param>
-internal sealed record EngineCapabilities(Capabilities Store)
+public sealed record EngineCapabilities(Capabilities Store)
 {
     /// <summary>Whether several instances can use the same storage. If so, the storage has a list of the instances.</summary>
     public bool IsShared { get; init; }
@@ -27,7 +27,7 @@ internal sealed record EngineCapabilities(Capabilities Store)
     public IDataFolder? DataFolder { get; init; }
 
     /// <summary>Returns each error in the engine's files as <c>FILE:LINE: message</c>. It leaves the store closed, which may be locked.</summary>
-    public Func<LoadedConfiguration, IEnumerable<string>>? CheckFiles { get; init; }
+    public Func<SettingPlaces, IEnumerable<string>>? CheckFiles { get; init; }
 
     /// <summary>When the certificates that the open store uses expire, by setting.</summary>
     public Func<IReadOnlyList<(string Setting, DateTime Expiry)>>? ReadExpiries { get; init; }

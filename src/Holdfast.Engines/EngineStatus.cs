@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines;
 
 /// <summary>What an engine reports about itself. It leaves out the parts that it does not have.</summary>
 /// <param name="Summary">The state and its cause, in one sentence.</param>
-internal sealed record EngineStatus(StatusHealth Health, string Summary)
+public sealed record EngineStatus(StatusHealth Health, string Summary)
 {
     /// <summary>Whether one host may go down.</summary>
     public bool MayHostStop { get; init; }

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines;
 
@@ -8,7 +8,7 @@ namespace Holdfast.Engines;
 /// asks an engine for its <see cref="Capabilities"/>.
 /// </summary>
 /// <remarks>Creating an engine opens nothing, so commands can use it beside a running server.</remarks>
-internal interface IEngine
+public interface IEngine
 {
     /// <summary>The name inside a sentence, such as "the embedded store".</summary>
     string Name { get; }

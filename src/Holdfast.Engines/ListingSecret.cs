@@ -1,13 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Configuration;
+using Holdfast.Options;
 using Holdfast.Peers;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Engines;
 
 /// <summary>Creates and reads <c>listing.key_file</c>.</summary>
-internal static class ListingSecret
+public static class ListingSecret
 {
     public const string Setting = InstanceRow.SecretSetting;
     public const string PreviousSetting = InstanceRow.PreviousSecretSetting;
@@ -80,22 +80,19 @@ internal static class ListingSecret
     public static byte[] ReadPrevious(string? path, string? dataFolder) => Read(path, dataFolder, PreviousSetting);
 
     /// <summary>Returns each error as <c>FILE:LINE: message</c>.</summary>
-    public static IEnumerable<string> Check(LoadedConfiguration configuration, string? dataFolder) =>
-        [
-            .. Check(configuration, Setting, configuration.Options.ListingKeyFile, dataFolder),
-            .. Check(configuration, PreviousSetting, configuration.Options.PreviousListingKeyFile, dataFolder),
-        ];
+    public static IEnumerable<string> Check(SettingPlaces places, string? path, string? previousPath, string? dataFolder) =>
+        [.. CheckFile(places, Setting, path, dataFolder), .. CheckFile(places, PreviousSetting, previousPath, dataFolder)];
 
-    private static IEnumerable<string> Check(LoadedConfiguration configuration, string setting, string? path, string? dataFolder)
+    private static IEnumerable<string> CheckFile(SettingPlaces places, string setting, string? path, string? dataFolder)
     {
         try
         {
-            _ = path is null || configuration.OutOfReach.Contains(setting) ? [] : ReadFile(path, dataFolder, setting);
+            _ = path is null || places.OutOfReach.Contains(setting) ? [] : ReadFile(path, dataFolder, setting);
             return [];
         }
         catch (IOException unusable)
         {
-            return [$"{configuration.SourceOf(setting).Place}: {unusable.Message}"];
+            return [$"{places.PlaceOf(setting)}: {unusable.Message}"];
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Engines;
 
 [JsonConverter(typeof(JsonStringEnumConverter<StatusHealth>))]
-internal enum StatusHealth
+public enum StatusHealth
 {
     /// <summary>All sessions are served. With Cassandra, one host may go down.</summary>
     [JsonStringEnumMemberName("healthy")]

@@ -1,13 +1,13 @@
-using Holdfast.Configuration;
-using Holdfast.Sessions;
-using Holdfast.Systems;
+using Holdfast.Options;
+using Holdfast.Storage;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Engines;
 
 /// <summary>The content of <c>storage.secret_file</c>: a secret on each line, with the one for new values first. A comment begins with #.</summary>
 /// <remarks>Sessions need none of them. So a file that cannot be used never stops a start, and only has a <paramref name="Problem"/>.</remarks>
 /// <param name="Problem">A clause without a part of the file's text; null if there is none.</param>
-internal sealed record StorageSecret(IReadOnlyList<string> Lines, string? Problem = null)
+public sealed record StorageSecret(IReadOnlyList<string> Lines, string? Problem = null)
 {
     private const int LeastLength = 32;
     private const int MostBytes = 16 * 1024;
@@ -50,9 +50,8 @@ internal sealed record StorageSecret(IReadOnlyList<string> Lines, string? Proble
     }
 
     /// <summary>Returns each error as <c>FILE:LINE: message</c>.</summary>
-    public static IEnumerable<string> Check(LoadedConfiguration configuration, string? dataFolder) =>
-        !configuration.OutOfReach.Contains(ValueSecrets.Setting)
-        && Read(configuration.Options.SecretFile, dataFolder).Problem is { } problem
-            ? [$"{configuration.SourceOf(ValueSecrets.Setting).Place}: {ValueSecrets.Setting}: {problem}"]
+    public static IEnumerable<string> Check(SettingPlaces places, string? path, string? dataFolder) =>
+        !places.OutOfReach.Contains(ValueSecrets.Setting) && Read(path, dataFolder).Problem is { } problem
+            ? [$"{places.PlaceOf(ValueSecrets.Setting)}: {ValueSecrets.Setting}: {problem}"]
             : [];
 }

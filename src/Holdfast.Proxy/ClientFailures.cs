@@ -3,7 +3,7 @@ using Holdfast.Limiting;
 namespace Holdfast.Proxy;
 
 /// <summary>How a proxy has failed a client. The more specific ones come first.</summary>
-internal enum ClientFailure
+public enum ClientFailure
 {
     /// <summary>An instance that answers its probes has not accepted a link.</summary>
     LinkRefused,
@@ -16,7 +16,7 @@ internal enum ClientFailure
 }
 
 /// <summary>What clients with a login have experienced lately. It needs no help from the instances, which may be older. Thread-safe.</summary>
-internal sealed class ClientFailures(TimeProvider time)
+public sealed class ClientFailures(TimeProvider time)
 {
     private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(3);
 

@@ -1,7 +1,7 @@
 namespace Holdfast.Proxy;
 
 /// <summary>Gives the garbage of a busy time back to the system. .NET would keep it, and a proxy runs beside each pod.</summary>
-internal static class MemoryReturn
+public static class MemoryReturn
 {
     private const long QuietBytesPerSecond = 256 * 1024;
     private const long GrowthBytes = 2 * 1024 * 1024;

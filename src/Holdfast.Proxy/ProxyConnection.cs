@@ -1,17 +1,17 @@
 using Holdfast.Limiting;
 using Holdfast.Operations;
+using Holdfast.Protocols.Resp;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Connections;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Proxy.Relaying;
-using Holdfast.Resp;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Connections;
-using Holdfast.Resp.Protocol;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Threading;
 
 namespace Holdfast.Proxy;
 
 /// <summary>Gives the commands of one client of a proxy to its <see cref="Relay"/>.</summary>
-internal sealed class ProxyConnection : ICommandHandler, IDisposable
+public sealed class ProxyConnection : ICommandHandler, IDisposable
 {
     /// <summary>The first command of a burst can wait so much longer than <c>redis.storage_wait</c>.</summary>
     private static readonly TimeSpan s_longestBurst = TimeSpan.FromSeconds(3);
@@ -68,7 +68,7 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
             return false;
         }
 
-        Request request = new(_services.FindCommand(arguments[0].Span), arguments, bytes)
+        RelayedCommand request = new(_services.FindCommand(arguments[0].Span), arguments, bytes)
         {
             ArrivedAt = arrival.Latest,
             Uncertainty = arrival.Uncertainty,
@@ -96,7 +96,7 @@ internal sealed class ProxyConnection : ICommandHandler, IDisposable
     public void Dispose() => _relay.Dispose();
 
     /// <summary>The proxy does not see what a command does. So it counts each that may store a value, with the size of the command.</summary>
-    private void CountWrites(Request request)
+    private void CountWrites(RelayedCommand request)
     {
         if (
             request is { Name.Length: > 0, MayWrite: true, Command: { } command }

@@ -4,7 +4,7 @@ using Holdfast.Proxy.Links;
 namespace Holdfast.Proxy;
 
 /// <summary>The log lines of a proxy.</summary>
-internal static partial class ProxyLog
+public static partial class ProxyLog
 {
     public static void InstanceChanged(this ILogger logger, InstanceState state, InstanceStatus view)
     {

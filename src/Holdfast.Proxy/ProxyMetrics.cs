@@ -1,12 +1,12 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Proxy.Instances;
-using Holdfast.Sessions.Counting;
+using Holdfast.Storage.Counting;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Proxy;
 
 /// <summary>The metrics of a proxy. No label has an address, so a name whose addresses change adds no series. Thread-safe.</summary>
-internal sealed class ProxyMetrics
+public sealed class ProxyMetrics
 {
     private readonly StripedCounters _counts = new(Enum.GetValues<Counted>().Length);
 

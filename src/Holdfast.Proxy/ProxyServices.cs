@@ -1,19 +1,19 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Holdfast.Configuration;
 using Holdfast.Limiting;
+using Holdfast.Options;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
 using Holdfast.Proxy.Relaying;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Connections;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxy;
 
 /// <summary>What all clients of a proxy share. It knows no socket. Thread-safe.</summary>
-internal sealed class ProxyServices
+public sealed class ProxyServices
 {
     private readonly ConcurrentDictionary<long, Relay> _relays = [];
     private readonly ILogger _logger;

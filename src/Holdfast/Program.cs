@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli;
 using Holdfast.Hosting;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Holdfast.Threading;
 
 Platform.Current.PrepareProcess(); // before any file is created, because files contain sessions

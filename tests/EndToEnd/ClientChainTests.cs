@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Redis.Comparison;
-using Holdfast.Cql.Tests.Transport;
+using Holdfast.Engines.Cassandra.Cql.Tests.Transport;
 using Xunit;
 
 namespace Holdfast.Acceptance;

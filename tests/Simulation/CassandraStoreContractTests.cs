@@ -1,13 +1,13 @@
-using Holdfast.Cassandra;
-using Holdfast.Cassandra.Atomic;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Atomic;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Simulation;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
 using Holdfast.Simulation.Tests.Atomic;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -46,7 +46,7 @@ public abstract class CassandraStoreContractTests(int protocol) : EntryStoreCont
         return default;
     }
 
-    private protected virtual IEntryStore Choose(CassandraSessionStore store) => Assert.IsType<ClusterEntries>(store.Adapted);
+    private protected virtual IEntryStore Choose(CassandraSessionStore store) => Assert.IsType<ClusterEntries>(store.KasksTable);
 }
 
 /// <inheritdoc/>
@@ -95,8 +95,6 @@ internal sealed class InVirtualTime(IEntryStore store, Scheduler scheduler) : IE
     StoreTraits IEntryStore.Traits => store.Traits;
 
     StoreState IEntryStore.State => store.State;
-
-    public bool IsPlainKey(SessionKey key) => store.IsPlainKey(key);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) =>
         RunAsync(cancel => store.ReadAsync(key, cancel), cancellationToken);

@@ -1,8 +1,8 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
-using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Requests;
+using Holdfast.Storage;
+using Holdfast.Testing.Incidents.Judging;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests;

@@ -1,5 +1,5 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Client;

@@ -1,11 +1,11 @@
-using Holdfast.Cassandra;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra;
 using Holdfast.Simulation.Tests.Atomic;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Values;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Simulation.Tests;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
-using Holdfast.Cassandra;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
 using Holdfast.Simulation.Tests.Requests;
+using Holdfast.Storage;
 using Holdfast.Testing.Incidents.Judging;
 using Xunit;
 
@@ -42,7 +42,7 @@ public sealed class SlowClusterWithDeletesTests(ITestOutputHelper output)
         Assert.True(site.Cluster.Core.Pool.IsSlow);
 
         Assert.Equal(WriteResult.Ok, site.Await(site.Store!.DeleteAsync(key, CancellationToken.None).AsTask()).Result);
-        Assert.Equal(0, site.Store.DeletesLocalOnly);
+        Assert.Equal(0, site.Store!.DeletesLocalOnly);
     }
 
     private static (int Served, long Extra, int Closed) Run(bool protection, string fault, string[] arguments)

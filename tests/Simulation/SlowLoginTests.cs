@@ -1,6 +1,6 @@
 using System.Net;
-using Holdfast.Cql;
-using Holdfast.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Client;

@@ -1,5 +1,5 @@
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Simulation.Tests.Incidents;
 using Xunit;
 

@@ -3,7 +3,7 @@ using Holdfast.Pages;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>The calls of an entry store in the words of a test.</summary>
 internal static class EntryCalls
@@ -52,7 +52,7 @@ internal static class EntryCalls
     }
 
     public static async Task<long> Count(this IEntryStore store, int database) =>
-        (await store.GetFeature<IKeyListing>()!.CountAsync(database, CancellationToken.None)).Keys;
+        (await store.Capabilities.Listing!.CountAsync(database, CancellationToken.None)).Keys;
 
     public static async Task<(List<string> Names, int Unlisted)> List(this IEntryStore store, int database)
     {
@@ -60,7 +60,7 @@ internal static class EntryCalls
         KeyPage page = default;
         do
         {
-            page = await store.GetFeature<IKeyListing>()!.ListAsync(database, page.Cursor, 7, CancellationToken.None);
+            page = await store.Capabilities.Listing!.ListAsync(database, page.Cursor, 7, CancellationToken.None);
             all.Names.AddRange(page.Keys.Select(listed => Encoding.Latin1.GetString(Databases.NameOf(listed.Key).Span)));
             all.Unlisted += page.Unlisted;
         } while (page.Cursor != 0);

@@ -1,7 +1,7 @@
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Conditions on versions, commits of several keys, and databases.</content>
 public abstract partial class EntryStoreContract
@@ -187,7 +187,7 @@ public abstract partial class EntryStoreContract
                 names.Select(name => $"{database}{name}"),
                 await Task.WhenAll(names.Select(name => Store.Text(EntryCalls.Key(name, database))))
             );
-            if (Store.GetFeature<IKeyListing>() is { CanList: true })
+            if (Store.Capabilities.Listing is { CanList: true })
             {
                 Assert.Equal(names, (await Store.List(database)).Names);
             }
@@ -224,7 +224,7 @@ public abstract partial class EntryStoreContract
             ("after", "v", "v"),
             (await Store.Text(Key("b", flushed)), await Store.Text(Key("a", other)), await Store.Text(own))
         );
-        if (Store.GetFeature<IKeyListing>() is not null)
+        if (Store.Capabilities.Listing is not null)
         {
             Assert.Equal((1, 1), (await Store.Count(flushed), await Store.Count(other)));
         }

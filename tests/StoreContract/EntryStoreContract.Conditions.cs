@@ -1,7 +1,7 @@
 using System.Buffers;
 using Xunit;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Renewals, writes of absent keys, and empty values.</content>
 public abstract partial class EntryStoreContract
@@ -140,9 +140,9 @@ public abstract partial class EntryStoreContract
         await SetAsync("served", [1], new SessionTtl(10));
 
         ValueTask<WriteResult> renewal;
-        using (SessionValue served = (await Sessions.GetAsync(Key("served"), None)).Value!)
+        using (SessionValue served = (await Store.GetAsync(Key("served"), None)).Value!)
         {
-            renewal = Sessions.RenewAsync(Key("served"), served, new SessionTtl(1_000), None);
+            renewal = Store.RenewAsync(Key("served"), served, new SessionTtl(1_000), None);
         }
 
         Assert.Equal(StoreStatus.Ok, (await renewal).Status);
@@ -154,10 +154,10 @@ public abstract partial class EntryStoreContract
     public async Task The_renewal_of_a_served_value_leaves_the_life_of_a_later_write()
     {
         await SetAsync("rewritten", [1], new SessionTtl(1_000));
-        using SessionValue served = (await Sessions.GetAsync(Key("rewritten"), None)).Value!;
+        using SessionValue served = (await Store.GetAsync(Key("rewritten"), None)).Value!;
         await SetAsync("rewritten", [2], new SessionTtl(86_400));
 
-        await Sessions.RenewAsync(Key("rewritten"), served, new SessionTtl(3), None);
+        await Store.RenewAsync(Key("rewritten"), served, new SessionTtl(3), None);
 
         Assert.Equal([2], await GetAsync("rewritten"));
         Assert.InRange(await TtlLeftAsync("rewritten") ?? -1, 86_000, 86_400);
@@ -167,9 +167,9 @@ public abstract partial class EntryStoreContract
     public async Task A_write_of_the_same_bytes_during_a_renewal_keeps_its_life()
     {
         await SetAsync("same", [1], new SessionTtl(1_000));
-        using SessionValue served = (await Sessions.GetAsync(Key("same"), None)).Value!;
+        using SessionValue served = (await Store.GetAsync(Key("same"), None)).Value!;
 
-        ValueTask<WriteResult> renewal = Sessions.RenewAsync(Key("same"), served, new SessionTtl(3), None);
+        ValueTask<WriteResult> renewal = Store.RenewAsync(Key("same"), served, new SessionTtl(3), None);
         await SetAsync("same", [1], new SessionTtl(86_400));
         await renewal;
 
@@ -180,10 +180,10 @@ public abstract partial class EntryStoreContract
     public async Task The_renewal_of_a_served_value_does_not_undo_a_later_delete()
     {
         await SetAsync("ended", [1], new SessionTtl(1_000));
-        using SessionValue served = (await Sessions.GetAsync(Key("ended"), None)).Value!;
+        using SessionValue served = (await Store.GetAsync(Key("ended"), None)).Value!;
         await DeleteAsync("ended");
 
-        await Sessions.RenewAsync(Key("ended"), served, new SessionTtl(5_000), None);
+        await Store.RenewAsync(Key("ended"), served, new SessionTtl(5_000), None);
 
         Assert.Null(await GetAsync("ended"));
     }
@@ -193,16 +193,16 @@ public abstract partial class EntryStoreContract
     {
         Assert.Equal(
             StoreStatus.NotFound,
-            (await Sessions.SetIfPresentAsync(Key("present"), new([1]), SessionTtl.Never, None)).Status
+            (await Store.SetIfPresentAsync(Key("present"), new([1]), SessionTtl.Never, None)).Status
         );
         Assert.Null(await GetAsync("present"));
         await SetAsync("present", [1]);
 
-        Assert.Equal(StoreStatus.Ok, (await Sessions.SetIfPresentAsync(Key("present"), new([2]), SessionTtl.Never, None)).Status);
+        Assert.Equal(StoreStatus.Ok, (await Store.SetIfPresentAsync(Key("present"), new([2]), SessionTtl.Never, None)).Status);
         Assert.Equal([2], await GetAsync("present"));
-        Assert.Equal(StoreStatus.Ok, (await Sessions.DeleteIfPresentAsync(Key("present"), None)).Status);
+        Assert.Equal(StoreStatus.Ok, (await Store.DeleteIfPresentAsync(Key("present"), None)).Status);
         Assert.Null(await GetAsync("present"));
-        Assert.Equal(StoreStatus.NotFound, (await Sessions.DeleteIfPresentAsync(Key("present"), None)).Status);
+        Assert.Equal(StoreStatus.NotFound, (await Store.DeleteIfPresentAsync(Key("present"), None)).Status);
     }
 
     [Fact]
@@ -212,10 +212,10 @@ public abstract partial class EntryStoreContract
         await SetAsync("kept", [1], new SessionTtl(10));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
-            await Sessions.TouchAsync(Key("kept"), new SessionTtl(100), gaveUp)
+            await Store.TouchAsync(Key("kept"), new SessionTtl(100), gaveUp)
         );
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
-            await Sessions.SetIfAbsentAsync(Key("not made"), new([1]), SessionTtl.Never, gaveUp)
+            await Store.SetIfAbsentAsync(Key("not made"), new([1]), SessionTtl.Never, gaveUp)
         );
 
         Assert.InRange(await TtlLeftAsync("kept") ?? -1, 1, 10);
@@ -224,9 +224,9 @@ public abstract partial class EntryStoreContract
 
     /// <summary>Stores the value if the key is absent.</summary>
     private async Task<StoreStatus> SetIfAbsentAsync(string key, byte[] value, int ttlSeconds = 0) =>
-        (await Sessions.SetIfAbsentAsync(Key(key), new ReadOnlySequence<byte>(value), new SessionTtl(ttlSeconds), None)).Status;
+        (await Store.SetIfAbsentAsync(Key(key), new ReadOnlySequence<byte>(value), new SessionTtl(ttlSeconds), None)).Status;
 
     /// <summary>Renews the entry.</summary>
     private async Task<StoreStatus> TouchAsync(string key, int ttlSeconds) =>
-        (await Sessions.TouchAsync(Key(key), new SessionTtl(ttlSeconds), None)).Status;
+        (await Store.TouchAsync(Key(key), new SessionTtl(ttlSeconds), None)).Status;
 }

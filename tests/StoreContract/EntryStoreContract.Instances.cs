@@ -1,7 +1,7 @@
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Conditions on one key hold across two instances.</content>
 public abstract partial class EntryStoreContract

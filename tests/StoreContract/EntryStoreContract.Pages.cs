@@ -1,9 +1,9 @@
 using Holdfast.Pages;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Paged collections, and the return of their space.</content>
 public abstract partial class EntryStoreContract

@@ -1,7 +1,7 @@
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>
 /// What a client gets from a store that lacks something. Each method returns false if the store has it. Otherwise the method asserts that
@@ -34,7 +34,7 @@ public abstract partial class EntryStoreContract
 
     private async Task<bool> RefusesListingAsync()
     {
-        if (Store.GetFeature<IKeyListing>() is { CanList: true })
+        if (Store.Capabilities.Listing is { CanList: true })
         {
             return false;
         }

@@ -1,8 +1,8 @@
 using System.Text;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Reads of several keys, and what a store says about itself.</content>
 public abstract partial class EntryStoreContract
@@ -119,29 +119,7 @@ public abstract partial class EntryStoreContract
     }
 
     [Fact]
-    public void The_released_questions_agree_with_the_needs() =>
-        Assert.Equal(
-            (!Store.Supports(Need.MultiKeyCommits), !Store.Supports(A, Need.Conditions), true),
-            (Store.IsPlain, Store.IsPlainKey(A), Store.Supports(A, Need.Key))
-        );
-
-    [Fact]
-    public void The_released_members_repeat_the_capabilities()
-    {
-        var store = Store;
-        var can = store.Capabilities;
-
-        Assert.Equal(
-            (store.Traits.KeepsDefaultTtl, store.Traits.MayReadUnconfirmed, store.Traits.MayLag),
-            (store.KeepsDefaultLife, store.MayReadUnconfirmed, store.MayLag)
-        );
-        Assert.Same(can.Listing, store.GetFeature<IKeyListing>());
-        Assert.Same(can.SlowListing, store.GetFeature<ISlowListing>());
-        Assert.Same(can.Truncation, store.GetFeature<ITruncation>());
-        Assert.Same(can.SealedExport, store.GetFeature<ISealedExport>());
-        Assert.Same(can.SealedImport, store.GetFeature<ISealedImport>());
-        Assert.Same(can.BackdatedWrites, store.GetFeature<IBackdatedWrites>());
-    }
+    public void A_plain_name_is_supported() => Assert.True(Store.Supports(A, Need.Key));
 
     [Fact]
     public async Task Only_the_tombstone_of_a_later_logout_fails_a_check()

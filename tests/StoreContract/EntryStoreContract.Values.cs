@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Xunit;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <content>Values, their TTLs, and callers that race or give up.</content>
 public abstract partial class EntryStoreContract
@@ -36,7 +36,7 @@ public abstract partial class EntryStoreContract
     {
         byte[] value = Bytes(10_000, seed: 1);
 
-        WriteResult result = await Sessions.SetAsync(Key("segments"), Segmented(value, 7), SessionTtl.Never, None);
+        WriteResult result = await Store.SetAsync(Key("segments"), Segmented(value, 7), SessionTtl.Never, None);
 
         Assert.Equal(StoreStatus.Ok, result.Status);
         Assert.Equal(value, await GetAsync("segments"));
@@ -212,7 +212,7 @@ public abstract partial class EntryStoreContract
         foreach (int length in new[] { 1_000, 1_000_000 })
         {
             await SetAsync("leased", Bytes(length, 1));
-            ReadResult read = await Sessions.GetAsync(Key("leased"), None);
+            ReadResult read = await Store.GetAsync(Key("leased"), None);
             await SetAsync("leased", Bytes(length, 2));
             await DeleteAsync("leased");
 
@@ -232,11 +232,11 @@ public abstract partial class EntryStoreContract
     {
         CancellationToken gaveUp = new(canceled: true);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Sessions.GetAsync(Key("given-up"), gaveUp));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Store.GetAsync(Key("given-up"), gaveUp));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
-            await Sessions.SetAsync(Key("given-up"), new(Bytes(10, 1)), SessionTtl.Never, gaveUp)
+            await Store.SetAsync(Key("given-up"), new(Bytes(10, 1)), SessionTtl.Never, gaveUp)
         );
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Sessions.DeleteAsync(Key("given-up"), gaveUp));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Store.DeleteAsync(Key("given-up"), gaveUp));
         Assert.Null(await GetAsync("given-up"));
     }
 
@@ -300,21 +300,21 @@ public abstract partial class EntryStoreContract
     /// <summary>Stores and expects it to be acknowledged.</summary>
     private async Task SetAsync(string key, byte[] value, SessionTtl ttl = default, CancellationToken cancellationToken = default)
     {
-        WriteResult result = await Sessions.SetAsync(Key(key), new ReadOnlySequence<byte>(value), ttl, cancellationToken);
+        WriteResult result = await Store.SetAsync(Key(key), new ReadOnlySequence<byte>(value), ttl, cancellationToken);
         Assert.Equal(StoreStatus.Ok, result.Status);
     }
 
     /// <summary>Deletes and expects it to be acknowledged.</summary>
     private async Task DeleteAsync(string key)
     {
-        WriteResult result = await Sessions.DeleteAsync(Key(key), None);
+        WriteResult result = await Store.DeleteAsync(Key(key), None);
         Assert.Equal(StoreStatus.Ok, result.Status);
     }
 
     /// <summary>The value, null when there is none.</summary>
     private async Task<byte[]?> GetAsync(string key)
     {
-        ReadResult read = await Sessions.GetAsync(Key(key), None);
+        ReadResult read = await Store.GetAsync(Key(key), None);
         if (read.Status == StoreStatus.NotFound)
         {
             return null;
@@ -330,7 +330,7 @@ public abstract partial class EntryStoreContract
 
     private async Task<int?> TtlLeftAsync(string key)
     {
-        ReadResult read = await Sessions.GetAsync(Key(key), None);
+        ReadResult read = await Store.GetAsync(Key(key), None);
         using SessionValue? lease = read.Value;
         return lease?.TtlSecondsLeft;
     }

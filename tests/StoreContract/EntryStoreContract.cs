@@ -1,7 +1,7 @@
 using System.Text;
 using Xunit;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>
 /// What every store must do. A store's test class inherits this, and says how to open one and how time passes for it. A test of something that
@@ -19,9 +19,6 @@ public abstract partial class EntryStoreContract : IAsyncLifetime
 
     /// <summary>The start of all keys, for a store that is not empty.</summary>
     protected virtual string Prefix => "";
-
-    /// <summary>The tests of single strings take this way, which ends in the same reads and commits.</summary>
-    private ISessionStore Sessions => SessionStoreAdapter.Over(Store);
 
     private static CancellationToken None => CancellationToken.None;
 

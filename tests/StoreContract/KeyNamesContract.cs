@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>What a store with sealed names does for entries from before its secret.</summary>
 public abstract class KeyNamesContract : IAsyncDisposable

@@ -2,11 +2,11 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
-using Holdfast.Resp.Connections;
+using Holdfast.Protocols.Resp.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>Runs the program's Redis commands on a store, without the program's background work.</summary>
 internal static class StoreClient

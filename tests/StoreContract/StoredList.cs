@@ -5,7 +5,7 @@ using Holdfast.Values;
 using Holdfast.Values.Paging;
 using Xunit;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>A list in tiny pages, which a test writes straight to a store.</summary>
 internal sealed class StoredList(PagedPut put, string[] items)

@@ -3,13 +3,14 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Health;
 using Holdfast.Hosting;
+using Holdfast.Options;
 using Holdfast.Peers;
-using Holdfast.Redis.Proxies;
+using Holdfast.Protocols.Redis.Proxies;
 using Holdfast.Transactions;
-using Holdfast.Users;
+using Holdfast.Watching;
 using Microsoft.Extensions.Logging;
 
-namespace Holdfast.Sessions.Contract;
+namespace Holdfast.Storage.Contract;
 
 /// <summary>Builds the parts of an instance on any store, without listeners, moves and background tasks.</summary>
 internal static class TestInstance

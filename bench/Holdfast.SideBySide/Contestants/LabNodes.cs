@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.SideBySide.Contestants;

@@ -4,7 +4,7 @@ using Holdfast.Telemetry;
 namespace Holdfast.Access;
 
 /// <summary>Finds the caller of each request, by <c>access.file</c>, <c>redis.password</c>, <c>tls.client_ca</c> and the users of a <c>redis.conf</c>.</summary>
-internal sealed class AccessControl
+public sealed class AccessControl
 {
     private const int MaxLoggedErrors = 5;
 

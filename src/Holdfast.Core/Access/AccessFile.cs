@@ -1,10 +1,10 @@
-using Holdfast.Configuration;
-using Holdfast.Systems;
+using Holdfast.Options;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Access;
 
 /// <summary>Reads and extends the file of <c>access.file</c>. Each error has the form <c>FILE:LINE: message</c>.</summary>
-internal static class AccessFile
+public static class AccessFile
 {
     private const int MaxBytes = 4 * 1024 * 1024;
 

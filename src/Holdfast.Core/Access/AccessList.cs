@@ -9,7 +9,7 @@ namespace Holdfast.Access;
 /// <c>wiki sha256:9f86… read,write enwiki:</c>.
 /// </summary>
 /// <param name="callers">By credential, as the file has it. That of a password also has the name of its caller.</param>
-internal sealed class AccessList(Dictionary<string, Caller> callers)
+public sealed class AccessList(Dictionary<string, Caller> callers)
 {
     public const string AllKeys = "*";
 

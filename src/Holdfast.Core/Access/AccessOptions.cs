@@ -4,7 +4,7 @@ namespace Holdfast.Access;
 /// <param name="File"><c>access.file</c>; null for none.</param>
 /// <param name="Password"><c>redis.password</c>; null for none.</param>
 /// <param name="NeedsCertificate">Whether <c>tls.client_ca</c> is set.</param>
-internal readonly record struct AccessOptions(string? File, string? Password, bool NeedsCertificate)
+public readonly record struct AccessOptions(string? File, string? Password, bool NeedsCertificate)
 {
     /// <summary>The file whose text <see cref="Password"/> is; null if the setting gives the password itself.</summary>
     public string? PasswordPath { get; init; }

@@ -1,7 +1,7 @@
 namespace Holdfast.Access;
 
 /// <summary>The categories that Redis 7.0 gives those commands which Holdfast has. A test compares them with a real Redis.</summary>
-internal static class AclCategories
+public static class AclCategories
 {
     /// <summary>Holdfast has no command of these.</summary>
     private static readonly HashSet<string> s_empty = Names(

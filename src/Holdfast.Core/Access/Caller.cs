@@ -2,7 +2,7 @@ namespace Holdfast.Access;
 
 /// <summary>The rights that a line of the access file can give.</summary>
 [Flags]
-internal enum Rights
+public enum Rights
 {
     None = 0,
     Read = 1,
@@ -19,7 +19,7 @@ internal enum Rights
 /// <summary>A program that may use sessions.</summary>
 /// <param name="Rights">The rights for the keys below.</param>
 /// <param name="Prefixes">The starts of these keys; an empty one stands for all keys.</param>
-internal sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> Prefixes)
+public sealed record Caller(string Name, Rights Rights, IReadOnlyList<byte[]> Prefixes)
 {
     /// <summary>Null if it may send every command for which it has the rights.</summary>
     public CommandRules? Commands { get; init; }

@@ -2,7 +2,7 @@ namespace Holdfast.Access;
 
 /// <summary>The commands that a user of a <c>redis.conf</c> may send, as <c>+@all -@dangerous +info</c>. The last rule that fits decides.</summary>
 /// <param name="rules">In small letters. Each has a sign, and then a category, a command, or a command with its first argument.</param>
-internal sealed class CommandRules(IReadOnlyList<string> rules)
+public sealed class CommandRules(IReadOnlyList<string> rules)
 {
     private readonly (bool Allows, string[] Words)[] _lastFirst =
     [

@@ -3,7 +3,7 @@ using System.Net;
 namespace Holdfast.Access;
 
 /// <summary>Remembers the latest client of a password or a port. Thread-safe.</summary>
-internal sealed class LastUse(TimeProvider time)
+public sealed class LastUse(TimeProvider time)
 {
     private volatile Use? _last;
 

@@ -6,4 +6,4 @@ namespace Holdfast.Access;
 /// <param name="Client">Null on a Unix socket.</param>
 /// <param name="User">Null if the client has named none.</param>
 /// <param name="Description">How the status names the client; null for its address.</param>
-internal readonly record struct LoginAttempt(IPAddress? Client, string? User = null, string? Description = null);
+public readonly record struct LoginAttempt(IPAddress? Client, string? User = null, string? Description = null);

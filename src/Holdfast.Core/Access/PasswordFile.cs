@@ -3,7 +3,7 @@ using System.Text;
 namespace Holdfast.Access;
 
 /// <summary>What the text of <c>redis.password_file</c> means. No message repeats a part of it.</summary>
-internal static class PasswordFile
+public static class PasswordFile
 {
     public const int MaxPasswordBytes = 1024;
 

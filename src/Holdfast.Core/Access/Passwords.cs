@@ -3,7 +3,7 @@ using System.Text;
 namespace Holdfast.Access;
 
 /// <summary>Holds the valid passwords, and the last login with each password. Thread-safe, with one change at a time.</summary>
-internal sealed class Passwords
+public sealed class Passwords
 {
     private const string Marker = "default:";
 

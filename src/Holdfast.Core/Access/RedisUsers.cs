@@ -2,10 +2,10 @@ namespace Holdfast.Access;
 
 /// <summary>A user of a <c>redis.conf</c> that is turned on.</summary>
 /// <param name="Hashes">The hashes of the user's passwords, in the form of <see cref="AccessList"/>. Null if any password is right.</param>
-internal sealed record RedisUser(Caller Caller, IReadOnlyList<string>? Hashes);
+public sealed record RedisUser(Caller Caller, IReadOnlyList<string>? Hashes);
 
 /// <summary>The users of a <c>redis.conf</c>. As on Redis, a login needs the user's name, unless that is <c>default</c>.</summary>
-internal sealed class RedisUsers(IEnumerable<RedisUser> users)
+public sealed class RedisUsers(IEnumerable<RedisUser> users)
 {
     public const string DefaultName = "default";
 

@@ -5,4 +5,4 @@ namespace Holdfast.Access;
 /// <param name="Connections">Those that are open now.</param>
 /// <param name="LastUsed">The last login with the password, or the last connect to the port; null for none since the start.</param>
 /// <param name="LastClient">The address of that client.</param>
-internal sealed record Usage(string Name, int Connections, DateTimeOffset? LastUsed, string? LastClient);
+public sealed record Usage(string Name, int Connections, DateTimeOffset? LastUsed, string? LastClient);

@@ -8,7 +8,7 @@ namespace Holdfast.Frameworks;
 /// <summary>How a cookie carries the id of a session.</summary>
 /// <param name="Description">For the manual.</param>
 /// <param name="ReadId">Returns the id as the key has it, or null if the text is no such cookie.</param>
-internal sealed partial record CookieForm(string Description, Func<string, string?> ReadId)
+public sealed partial record CookieForm(string Description, Func<string, string?> ReadId)
 {
     public static CookieForm Plain { get; } = new("the id", value => IdIn(PlainId(), value));
 

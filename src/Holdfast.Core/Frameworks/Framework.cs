@@ -4,7 +4,7 @@ using Holdfast.Frameworks.Serializers;
 namespace Holdfast.Frameworks;
 
 /// <summary>What a framework does when a cookie brings the id of a session that has ended.</summary>
-internal enum IdReuse
+public enum IdReuse
 {
     /// <summary>It draws a new id.</summary>
     Never,
@@ -17,7 +17,7 @@ internal enum IdReuse
 }
 
 /// <summary>What a page sends to keep an unchanged session alive.</summary>
-internal enum Renewal
+public enum RenewalStyle
 {
     /// <summary>Nothing: only a change gives the session a new TTL.</summary>
     None,
@@ -29,7 +29,7 @@ internal enum Renewal
 }
 
 /// <summary>One row of the <see cref="FrameworkTable"/>.</summary>
-internal sealed class Framework(string name, string title)
+public sealed class Framework(string name, string title)
 {
     /// <summary>As an operator writes it.</summary>
     public string Name => name;
@@ -87,7 +87,7 @@ internal sealed class Framework(string name, string title)
     /// <summary>What else the site needs for its logouts to be final; null if nothing. It follows "logouts are final only".</summary>
     public string? NeedsForFinalLogouts { get; init; }
 
-    public required Renewal Renewal { get; init; }
+    public required RenewalStyle Renewal { get; init; }
 
     /// <summary>Whether a failed read can cost the user the cookie, with some version or setting.</summary>
     public bool MayDropCookie { get; init; }

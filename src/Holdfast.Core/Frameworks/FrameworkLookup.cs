@@ -3,7 +3,7 @@ using System.Text;
 namespace Holdfast.Frameworks;
 
 /// <summary>Searches the <see cref="FrameworkTable"/> by a name alone. Requests ask, so nothing here allocates.</summary>
-internal static class FrameworkLookup
+public static class FrameworkLookup
 {
     /// <summary>Of two frameworks with the same keys, the one that the other builds on comes first.</summary>
     private static readonly Framework[] s_byKeys = [.. FrameworkTable.All.OrderBy(row => row.UnmistakableId is null)];

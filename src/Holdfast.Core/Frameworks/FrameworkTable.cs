@@ -6,7 +6,7 @@ namespace Holdfast.Frameworks;
 
 /// <summary>All that Holdfast knows of web frameworks. A new framework is one row.</summary>
 /// <remarks>The tests hold the rows against recordings of the real frameworks, and against the manual.</remarks>
-internal static class FrameworkTable
+public static class FrameworkTable
 {
     private static readonly IdForm s_idOfNode = new(Base64Url + "+/=", 20, 256);
     private static readonly IdForm s_idOfPython = new(Base64Url, 43);
@@ -32,7 +32,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.OfFastify,
             DeletedBy = "session.destroy()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Json) { Logins = [new("passport")] },
         },
         new("express", "Express")
@@ -47,7 +47,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Signed,
             DeletedBy = "session.destroy() or Passport's logout()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Expire,
+            Renewal = RenewalStyle.Expire,
             Format = new(Serializer.Json) { Logins = [new("passport.user")] },
         },
         new("better-auth", "Better Auth")
@@ -61,7 +61,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Signed,
             DeletedBy = "signOut() or revokeSession()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             MayDropCookie = true,
             Format = new(Serializer.Json) { Logins = [new("session.userId")] },
         },
@@ -77,7 +77,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "signOut()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             Format = new(Serializer.Json) { Logins = [new("userId")] },
         },
         new("koa", "Koa")
@@ -90,7 +90,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "ctx.session = null",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             Format = new(Serializer.Json) { Logins = [new("passport.user")] },
         },
         new("aspnetcore", "ASP.NET Core")
@@ -109,7 +109,7 @@ internal static class FrameworkTable
             DeletedBy = null,
             Reuse = IdReuse.Always,
             NeedsForFinalLogouts = "with the package Holdfast.AspNetCore",
-            Renewal = Renewal.Expire,
+            Renewal = RenewalStyle.Expire,
             Format = new(Serializer.AspNetCore) { Field = "data" },
         },
         new("django", "Django")
@@ -124,7 +124,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "logout() or session.flush()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             MayDropCookie = true,
             DeletesRejectedSessions = true,
             Format = new(Serializer.Pickle, Serializer.Json) { Logins = [new("_auth_user_id")] },
@@ -153,7 +153,7 @@ internal static class FrameworkTable
             DeletedBy = "session()->invalidate()",
             Reuse = IdReuse.ForGuests,
             HasConnectionPerPage = true,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Php) { Logins = [new("login_web_*"), new("login_*") { IsOfOtherUsers = true }] },
         },
         new("mediawiki", "MediaWiki")
@@ -166,7 +166,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.NamedAfterSite,
             DeletedBy = "Special:UserLogout",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             MayDropCookie = true,
             Format = new(Serializer.MediaWiki, Serializer.Php) { Sections = ["data", "metadata"], Logins = [new("userId")] },
         },
@@ -181,7 +181,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Hashed,
             DeletedBy = "reset_session or Devise's sign_out without an argument",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             MayDropCookie = true,
             Format = new(Serializer.RailsCache) { Logins = s_loginsOfDevise },
         },
@@ -200,7 +200,7 @@ internal static class FrameworkTable
             DeletedBy = "invalidate()",
             Reuse = IdReuse.Never,
             NeedsForFinalLogouts = "with the default repository, because the indexed one deletes no session",
-            Renewal = Renewal.SaveAndExpireAt,
+            Renewal = RenewalStyle.SaveAndExpireAt,
             Format = new(Serializer.Java, Serializer.Json)
             {
                 FieldPrefix = "sessionAttr:",
@@ -216,7 +216,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "invalidate()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             MayDropCookie = true,
             Format = new(Serializer.Php)
             {
@@ -236,7 +236,7 @@ internal static class FrameworkTable
             DeletedBy = "its logout",
             Reuse = IdReuse.Always,
             HasConnectionPerPage = true,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Magento) { Field = "data", Logins = [new("customer*.customer_id")] },
         },
         new("moodle", "Moodle")
@@ -251,7 +251,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "its logout",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Expire,
+            Renewal = RenewalStyle.Expire,
             Format = new(Serializer.Moodle) { Field = "sessdata", Logins = [new("USER")] },
         },
         new("php", "PHP")
@@ -267,7 +267,7 @@ internal static class FrameworkTable
             DeletedBy = "session_destroy()",
             Reuse = IdReuse.Always,
             HasConnectionPerPage = true,
-            Renewal = Renewal.Expire,
+            Renewal = RenewalStyle.Expire,
             MayDropCookie = true,
             Format = new(Serializer.Php),
         },
@@ -281,7 +281,7 @@ internal static class FrameworkTable
             DeletedBy = "session.clear() without a flash message",
             Reuse = IdReuse.Never,
             NeedsForFinalLogouts = "if the logout empties the session, which Flask-Login's logout_user() alone does not",
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Pickle, Serializer.MessagePack, Serializer.Json) { Logins = [new("_user_id")] },
         },
         new("rack", "Rack")
@@ -295,7 +295,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Hashed,
             DeletedBy = "session.destroy or Rails's reset_session",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             MayDropCookie = true,
             Format = new(Serializer.Marshal, Serializer.Json) { Logins = [new("warden.user.default.key"), .. s_loginsOfDevise] },
         },
@@ -309,7 +309,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "Destroy() or RenewToken()",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             Format = new(Serializer.Gob),
         },
         new("gorilla", "gorilla/sessions")
@@ -324,7 +324,7 @@ internal static class FrameworkTable
             Reuse = IdReuse.Always,
             NeedsForFinalLogouts =
                 "with sessions.final_logout_prefixes, and only if the application clears the ID of each new session",
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             Format = new(Serializer.Gob, Serializer.Json),
         },
         new("gitea", "Gitea and Forgejo")
@@ -337,7 +337,7 @@ internal static class FrameworkTable
             Cookie = CookieForm.Plain,
             DeletedBy = "its logout",
             Reuse = IdReuse.ForGuests,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Gob) { Logins = [new("uid")] },
         },
     ];

@@ -6,7 +6,7 @@ namespace Holdfast.Frameworks;
 
 /// <summary>Ways of running a framework in which it behaves otherwise than its row in the <see cref="FrameworkTable"/> says.</summary>
 /// <remarks>Their keys or values show which way it is, so an operator never names them.</remarks>
-internal static class FrameworkVariants
+public static class FrameworkVariants
 {
     private static readonly Framework s_symfony = RowOf("symfony");
 
@@ -22,7 +22,7 @@ internal static class FrameworkVariants
             DeletedBy = "invalidate()",
             Reuse = IdReuse.Always,
             HasConnectionPerPage = true,
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             MayDropCookie = true,
             Format = s_symfony.Format,
         };
@@ -39,7 +39,7 @@ internal static class FrameworkVariants
             DeletedBy = "session.clear()",
             Reuse = IdReuse.Always,
             NeedsForFinalLogouts = "from Flask-Session 0.7 on, which draws a new id after a logout",
-            Renewal = Renewal.Save,
+            Renewal = RenewalStyle.Save,
             Format = new(Serializer.Pickle, Serializer.Json) { Logins = [new("_user_id")] },
         };
 
@@ -55,7 +55,7 @@ internal static class FrameworkVariants
             Cookie = CookieForm.Plain,
             DeletedBy = "SignOutAsync()",
             Reuse = IdReuse.Always,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             MayDropCookie = true,
             Format = new(),
         };

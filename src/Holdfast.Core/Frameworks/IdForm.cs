@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Frameworks;
 
 /// <summary>What a framework's session ids look like in a key. Requests ask, so nothing here allocates.</summary>
-internal sealed class IdForm(string alphabet, int minLength, int maxLength)
+public sealed class IdForm(string alphabet, int minLength, int maxLength)
 {
     public const string Digits = "0123456789";
     public const string Hex = Digits + "abcdef";

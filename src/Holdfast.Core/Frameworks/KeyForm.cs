@@ -3,7 +3,7 @@ using System.Text;
 namespace Holdfast.Frameworks;
 
 /// <summary>How a framework's keys begin, up to the id.</summary>
-internal sealed class KeyForm
+public sealed class KeyForm
 {
     /// <summary>A shorter id could be guessed, so such a key is something else.</summary>
     private const int MinOwnIdBytes = 16;

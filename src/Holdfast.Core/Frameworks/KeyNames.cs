@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Frameworks;
 
 /// <summary>What the name of a key suggests. Requests ask, so nothing here allocates for a single key.</summary>
-internal static partial class KeyNames
+public static partial class KeyNames
 {
     public const int MinIdBytes = 16;
 

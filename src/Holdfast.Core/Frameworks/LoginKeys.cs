@@ -2,19 +2,19 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Frameworks;
 
 /// <summary>A login as its cookie names it. Neither part is a credential.</summary>
 /// <param name="Index">The name of the hash with its user's logins.</param>
-internal sealed record LoginPlace(byte[] Index, string Field);
+public sealed record LoginPlace(byte[] Index, string Field);
 
 /// <summary>The parts of a stored login that are not encrypted.</summary>
-internal sealed record StoredLogin(string Field, long ExpiresAtMs, long LastUsedMs, long StartedMs);
+public sealed record StoredLogin(string Field, long ExpiresAtMs, long LastUsedMs, long StartedMs);
 
 /// <summary>What the server knows of the keys of the package Holdfast.AspNetCore. docs/internals/design/logins.md describes them.</summary>
-internal static partial class LoginKeys
+public static partial class LoginKeys
 {
     public const string Prefix = "holdfast:logins:";
 

@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Frameworks;
 
 /// <summary>The applications of Holdfast.AspNetCore in one database that accept each other's logins.</summary>
-internal sealed class LoginSite(int database)
+public sealed class LoginSite(int database)
 {
     private readonly List<Entry> _entries = [];
 

@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Frameworks;
 
 /// <summary>One item of <c>sessions.frameworks</c>: the operator's word that these keys are the sessions of a framework.</summary>
 /// <param name="prefix">Null for the framework's default keys.</param>
 /// <param name="database">Null for all.</param>
-internal sealed class NamedFramework(Framework framework, string? prefix = null, int? database = null)
+public sealed class NamedFramework(Framework framework, string? prefix = null, int? database = null)
 {
     private readonly KeyForm[] _forms = prefix is null
         ? framework.Keys

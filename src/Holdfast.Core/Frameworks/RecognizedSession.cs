@@ -5,7 +5,7 @@ namespace Holdfast.Frameworks;
 /// <summary>What the <see cref="SessionRecognizer"/> says about a session.</summary>
 /// <param name="IsCertain">False if only the operator's word makes it a session.</param>
 /// <param name="Value">Valid for as long as the value that was judged.</param>
-internal readonly record struct RecognizedSession(Framework Framework, bool IsCertain, ValueView Value)
+public readonly record struct RecognizedSession(Framework Framework, bool IsCertain, ValueView Value)
 {
     private static readonly IdAttribute[] s_usualLogins =
     [

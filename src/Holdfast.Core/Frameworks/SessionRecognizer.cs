@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Frameworks;
 
@@ -11,7 +11,7 @@ namespace Holdfast.Frameworks;
 /// <param name="frameworks">The rows of the table that it considers, in their order.</param>
 /// <param name="named"><c>sessions.frameworks</c>.</param>
 /// <param name="listed"><c>sessions.final_logout_prefixes</c>.</param>
-internal sealed class SessionRecognizer(
+public sealed class SessionRecognizer(
     IReadOnlyList<Framework> frameworks,
     IEnumerable<NamedFramework> named,
     IEnumerable<string> listed

@@ -3,7 +3,7 @@ using Holdfast.Frameworks.Serializers;
 namespace Holdfast.Frameworks;
 
 /// <summary>What Holdfast assumes of sessions whose framework is not in the <see cref="FrameworkTable"/>.</summary>
-internal static class UnknownFramework
+public static class UnknownFramework
 {
     /// <summary>Tries the serializers and the logins of all frameworks.</summary>
     public static SessionFormat Format { get; } =
@@ -24,7 +24,7 @@ internal static class UnknownFramework
             Cookie = CookieForm.Plain,
             DeletedBy = "a delete",
             Reuse = IdReuse.Never,
-            Renewal = Renewal.None,
+            Renewal = RenewalStyle.None,
             MayDropCookie = true,
             Format = Format,
         };

@@ -6,7 +6,7 @@ namespace Holdfast.Frameworks;
 
 /// <summary>Whether a value has what one framework writes into its sessions.</summary>
 /// <param name="name">The name of its key, which ends in a random id.</param>
-internal delegate bool MarkTest(ReadOnlySpan<byte> name, in ValueView value);
+public delegate bool MarkTest(ReadOnlySpan<byte> name, in ValueView value);
 
 /// <summary>What each framework writes into its sessions. The <see cref="FrameworkTable"/> refers to these tests.</summary>
 /// <remarks>

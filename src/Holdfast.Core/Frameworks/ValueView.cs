@@ -1,11 +1,11 @@
 using System.Buffers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Frameworks;
 
 [Flags]
-internal enum ValueShape : byte
+public enum ValueShape : byte
 {
     /// <summary>A set, a list or a sorted set. No framework stores a session as one.</summary>
     Items = 0,
@@ -19,7 +19,7 @@ internal enum ValueShape : byte
 /// <summary>As much of a value as the caller has in memory. It borrows the value's bytes.</summary>
 /// <param name="Text">Empty unless the value is a string.</param>
 /// <param name="Fields">Null unless the value is a hash that is in memory. A large hash lies in pages, which are read on demand.</param>
-internal readonly record struct ValueView(ValueShape Shape, ReadOnlyMemory<byte> Text = default, HashValue? Fields = null)
+public readonly record struct ValueView(ValueShape Shape, ReadOnlyMemory<byte> Text = default, HashValue? Fields = null)
 {
     public static ValueView Unknown => new(ValueShape.Unknown);
 

@@ -2,13 +2,13 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Health;
 
 /// <summary>Writes, reads, compares and deletes an entry through each coordinator, once an interval.</summary>
-internal sealed class Canary
+public sealed class Canary
 {
     /// <summary>A storage may have to keep the deleted versions of a key, and each one makes the next write slower.</summary>
     private const int RoundsPerKey = 30;

@@ -2,7 +2,7 @@ namespace Holdfast.Health;
 
 /// <param name="Coordinators">How many coordinators the canaries test.</param>
 /// <param name="Failures">One for each coordinator through which they keep failing.</param>
-internal sealed record CanaryReport(int Coordinators, IReadOnlyList<CanaryFailure> Failures)
+public sealed record CanaryReport(int Coordinators, IReadOnlyList<CanaryFailure> Failures)
 {
     /// <summary>The report while canaries are turned off.</summary>
     public static CanaryReport None { get; } = new(0, []);
@@ -12,4 +12,4 @@ internal sealed record CanaryReport(int Coordinators, IReadOnlyList<CanaryFailur
 }
 
 /// <param name="Reason">Never holds a key or a value.</param>
-internal sealed record CanaryFailure(string Coordinator, string Step, string Reason);
+public sealed record CanaryFailure(string Coordinator, string Step, string Reason);

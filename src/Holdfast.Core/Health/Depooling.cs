@@ -1,17 +1,17 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Health;
 
 /// <param name="Reason">The operator's words.</param>
 /// <param name="Since">The time of the command.</param>
-internal sealed record Depooled(string Reason, DateTimeOffset Since);
+public sealed record Depooled(string Reason, DateTimeOffset Since);
 
 /// <summary>Whether an operator took this instance out of use. <c>/readyz</c> then returns 503, and requests are still served.</summary>
 /// <param name="file">Keeps the reason over a restart. If it cannot be written, as in a container, a shared storage keeps the reason.</param>
-internal sealed class Depooling(string file)
+public sealed class Depooling(string file)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
 

@@ -5,7 +5,7 @@ namespace Holdfast.Health;
 /// <param name="At">Its begin.</param>
 /// <param name="Errors">Those that were answered with 5xx.</param>
 /// <param name="P99">The time in milliseconds within which 99 % were answered; null without requests, and in a proxy.</param>
-internal sealed record HistoryStep(DateTimeOffset At, long Requests, long Errors, double? P99, Dictionary<string, string> Hosts)
+public sealed record HistoryStep(DateTimeOffset At, long Requests, long Errors, double? P99, Dictionary<string, string> Hosts)
 {
     public double Seconds { get; init; }
 
@@ -13,7 +13,7 @@ internal sealed record HistoryStep(DateTimeOffset At, long Requests, long Errors
 }
 
 /// <summary>The sessions in use at the end of a step, and the counts within it.</summary>
-internal sealed record UserStep(long InUse, long Logins, long Logouts, MissCounts Misses)
+public sealed record UserStep(long InUse, long Logins, long Logouts, MissCounts Misses)
 {
     public static UserStep Between(UserReport start, UserReport end)
     {

@@ -1,11 +1,11 @@
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Health;
 
 /// <summary>What the reads of one key have shown so far.</summary>
-internal sealed record ReadEvidence
+public sealed record ReadEvidence
 {
     /// <summary>The number of reads that the store has answered.</summary>
     public long Answers { get; init; }
@@ -29,7 +29,7 @@ internal sealed record ReadEvidence
 }
 
 /// <summary>Reads one key for the <see cref="StorageProbe"/>. All callers share one read at a time. Thread-safe.</summary>
-internal sealed class ProbeRead(IEntryStore store, SessionKey key, TimeProvider time, ILogger logger, CancellationToken stopping)
+public sealed class ProbeRead(IEntryStore store, SessionKey key, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
     private readonly Lock _lock = new();
     private readonly UsualLatency _latency = new();

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.Metrics;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Health;
@@ -13,7 +13,7 @@ namespace Holdfast.Health;
 /// A missing session is not read again at the level ALL. That would hide what one data centre has lost, whose users are logged
 /// out.
 /// </remarks>
-internal sealed class SentinelSessions
+public sealed class SentinelSessions
 {
     private const int ReadsPerRound = 10;
     private const int MissesUntilLost = 3;

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Health;
 /// <summary>The service's phase, and whether it asks for requests.</summary>
 /// <param name="requireBackend">True to be unready whenever the storage does not answer. Otherwise only the start waits for it: a full disk
 /// must not stop reads.</param>
-internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, StorageProbe probe, ILogger logger)
+public sealed class ServiceHealth(bool requireBackend, Depooling depooling, StorageProbe probe, ILogger logger)
 {
     private volatile ServicePhase _phase = ServicePhase.Starting;
 
@@ -108,7 +108,7 @@ internal sealed class ServiceHealth(bool requireBackend, Depooling depooling, St
     }
 }
 
-internal enum ServicePhase
+public enum ServicePhase
 {
     /// <summary>The storage has not answered yet.</summary>
     Starting,

@@ -3,7 +3,7 @@ using static System.FormattableString;
 namespace Holdfast.Health;
 
 /// <summary>Sizes in the answers for operators.</summary>
-internal static class ShortSize
+public static class ShortSize
 {
     public static string Format(long bytes) =>
         bytes switch

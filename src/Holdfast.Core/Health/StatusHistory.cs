@@ -5,7 +5,7 @@ using Holdfast.Threading;
 namespace Holdfast.Health;
 
 /// <summary>The data for the graphs of the status page. Thread-safe.</summary>
-internal sealed class StatusHistory
+public sealed class StatusHistory
 {
     public const int StepsMax = 120;
     public const int RecentStepsMax = 150;

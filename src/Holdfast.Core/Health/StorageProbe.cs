@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 
 namespace Holdfast.Health;
@@ -9,7 +9,7 @@ namespace Holdfast.Health;
 /// is a read too. On Cassandra, the verdict notices lost nodes seconds later than a read, so the pool and proxies go by reads. One
 /// unreachable key must not keep an instance from starting, so readiness and the status go by the verdict.
 /// </remarks>
-internal sealed class StorageProbe
+public sealed class StorageProbe
 {
     /// <summary>The reason until the storage has been asked.</summary>
     public const string NotOpenYet = "the store is being opened";

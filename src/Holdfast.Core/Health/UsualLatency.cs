@@ -1,7 +1,7 @@
 namespace Holdfast.Health;
 
 /// <summary>How long a repeated call usually takes: the median of the last three. One call that spans an outage does not change it.</summary>
-internal sealed class UsualLatency
+public sealed class UsualLatency
 {
     /// <summary>A call hangs only if it takes this many times as long as usual.</summary>
     private const int HangFactor = 4;

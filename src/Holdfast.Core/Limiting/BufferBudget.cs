@@ -2,7 +2,7 @@ namespace Holdfast.Limiting;
 
 /// <summary>Limits the memory that received requests and unsent answers take together.</summary>
 /// <param name="refused">Called each time that there is no room.</param>
-internal sealed class BufferBudget(long maxBytes, Action? refused = null)
+public sealed class BufferBudget(long maxBytes, Action? refused = null)
 {
     /// <summary>
     /// Values up to this size reserve nothing: <c>limits.max_connections</c> bounds them. So ordinary sessions are served while the budget

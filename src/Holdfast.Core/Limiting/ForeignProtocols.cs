@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Limiting;
 
 /// <summary>Recognises the clients of other session stores, so that the operator learns why they fail. Holdfast serves none of them.</summary>
-internal static class ForeignProtocols
+public static class ForeignProtocols
 {
     private const string UseRedis = "Switch the application to its Redis session store.";
 

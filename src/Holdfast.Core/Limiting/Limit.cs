@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Holdfast.Limiting;
 
 /// <summary>One setting of the section <c>limits</c>, with the count of what it has refused.</summary>
-internal sealed class Limit
+public sealed class Limit
 {
     private readonly Counter<long> _hits;
     private readonly KeyValuePair<string, object?> _label;

@@ -1,12 +1,12 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Configuration;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Limiting;
 
 /// <summary>The limits that hold for the clients of both doors together.</summary>
-internal sealed class Limits
+public sealed class Limits
 {
     private readonly Counter<long> _hits;
 

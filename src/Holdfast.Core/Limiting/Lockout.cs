@@ -1,5 +1,5 @@
 using System.Net;
-using Holdfast.Configuration;
+using Holdfast.Options;
 
 namespace Holdfast.Limiting;
 
@@ -11,7 +11,7 @@ namespace Holdfast.Limiting;
 /// <param name="Holder">The address that has most connections.</param>
 /// <param name="Held">How many that address has.</param>
 /// <param name="IsByStrangers">True if the clients that have logged in would leave room.</param>
-internal sealed record Lockout(string Setting, int Limit, string Holder, int Held, bool IsByStrangers)
+public sealed record Lockout(string Setting, int Limit, string Holder, int Held, bool IsByStrangers)
 {
     /// <summary>The address that has most connections without a login, and their number. Null if all clients have logged in.</summary>
     public (string Holder, int Held)? Stranger { get; init; }

@@ -3,7 +3,7 @@ namespace Holdfast.Limiting;
 /// <summary>Tells a failure that happens again and again from a single mistake or burst. It has no clock and no lock.</summary>
 /// <param name="Count">The failures of the present series. Those within a second count as one.</param>
 /// <param name="Gap">The longest pause in the series, or between it and the series just before.</param>
-internal readonly record struct Recurrence(int Count, TimeSpan Last, TimeSpan Gap)
+public readonly record struct Recurrence(int Count, TimeSpan Last, TimeSpan Gap)
 {
     private const int Threshold = 5;
 

@@ -1,9 +1,9 @@
 using Holdfast.Access;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Limiting;
 
-internal enum RefusalKind
+public enum RefusalKind
 {
     /// <summary>Holdfast, or its engine or configuration, does not offer what was asked for.</summary>
     UnknownCommand,
@@ -14,7 +14,7 @@ internal enum RefusalKind
 /// <summary>Something that an operator must hear of, because most frameworks swallow the errors of their store.</summary>
 /// <param name="Cause">Made of Holdfast's own words. It has nothing that a client sent, so there are few different ones.</param>
 /// <param name="Remedy">A sentence that says what to do.</param>
-internal sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
+public sealed record Refusal(RefusalKind Kind, string Cause, string Remedy)
 {
     public static Refusal NotLoggedIn { get; } =
         new(

@@ -5,10 +5,10 @@ using Holdfast.Telemetry;
 namespace Holdfast.Limiting;
 
 /// <summary>A refusal with its history.</summary>
-internal sealed record RefusalReport(Refusal Refusal, long Count, DateTimeOffset Last, string LastClient);
+public sealed record RefusalReport(Refusal Refusal, long Count, DateTimeOffset Last, string LastClient);
 
 /// <summary>Counts refusals, remembers them for the status, and logs each cause once a minute. Thread-safe.</summary>
-internal sealed class Refusals
+public sealed class Refusals
 {
     /// <summary>Causes name callers, and an access file can have many.</summary>
     private const int CausesMax = 1024;

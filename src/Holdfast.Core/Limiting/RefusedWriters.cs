@@ -6,7 +6,7 @@ namespace Holdfast.Limiting;
 /// takes the refusal for the end of the list. Either may fail only once, and on a connection that has stored nothing. So one refusal
 /// counts, if the same address has stored something.
 /// </remarks>
-internal sealed class RefusedWriters(TimeProvider time)
+public sealed class RefusedWriters(TimeProvider time)
 {
     private const int MaxAddresses = 1024;
 

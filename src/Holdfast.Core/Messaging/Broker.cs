@@ -1,16 +1,16 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Configuration;
 using Holdfast.Messaging.Shared;
 using Holdfast.Observing;
+using Holdfast.Options;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Messaging;
 
 /// <summary>Publish and subscribe for one instance. It chooses the bus, and waits for it as a command waits for the storage. Thread-safe.</summary>
 /// <remarks>A message takes one bus, and a subscriber listens to all that may be in use. So the end of a move loses and repeats nothing.</remarks>
-internal sealed class Broker
+public sealed class Broker
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Messaging;
@@ -9,7 +9,7 @@ namespace Holdfast.Messaging;
 /// <remarks>The instance that removes an entry sends its event. Only one can, so subscribers get the event once.</remarks>
 /// <param name="isOn">Whether the event is on.</param>
 /// <param name="found">Gets each expired key once, among all instances.</param>
-internal sealed class Expiries(IEntryStore store, Func<bool> isOn, Action<ExpiredKeys> found, TimeProvider time, ILogger logger)
+public sealed class Expiries(IEntryStore store, Func<bool> isOn, Action<ExpiredKeys> found, TimeProvider time, ILogger logger)
 {
     private const int MaxMissedKeys = 16 * 1024;
     private const int KeysPerLook = 128;

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging;
 
 /// <summary>The subscribers that a message would reach now, in all instances. Each failure is a <see cref="StoreFailedException"/>.</summary>
-internal interface IAudience
+public interface IAudience
 {
     /// <summary>The subscribers of exactly this channel, without those of patterns.</summary>
     ValueTask<long> CountAsync(Topic channel);

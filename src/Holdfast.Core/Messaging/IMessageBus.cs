@@ -1,16 +1,16 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging;
 
 /// <summary>The way from publishers to subscribers. Each failure is a <see cref="StoreFailedException"/>. Thread-safe.</summary>
-internal interface IMessageBus
+public interface IMessageBus
 {
     /// <summary>Hands messages over, in their order and at most once. One call at a time.</summary>
     ValueTask SendAsync(IReadOnlyList<Message> messages, CancellationToken cancellationToken);
 }
 
 /// <summary>The bus of the old store, while a move forwards to it. Its clients and Holdfast's then hear each other.</summary>
-internal interface IOldBus : IMessageBus
+public interface IOldBus : IMessageBus
 {
     /// <summary>False until a move has another store.</summary>
     bool MayBeInUse { get; }

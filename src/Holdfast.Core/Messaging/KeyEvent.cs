@@ -1,10 +1,10 @@
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging;
 
 /// <summary>The messages by which Redis tells of a key. It does no I/O.</summary>
-internal static class KeyEvent
+public static class KeyEvent
 {
     public const string Del = "del";
     public const string Expired = "expired";

@@ -1,7 +1,7 @@
 namespace Holdfast.Messaging;
 
 /// <summary>A value of <c>notify-keyspace-events</c>: the letters of Redis 7.0.</summary>
-internal sealed record KeyEventClasses
+public sealed record KeyEventClasses
 {
     public const string Name = "notify-keyspace-events";
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Holdfast.Observing;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Messaging;
@@ -11,7 +11,7 @@ namespace Holdfast.Messaging;
 /// The storage keeps the value from <c>CONFIG SET</c>, because Spring sends that command only when Spring starts. The value holds until
 /// the setting changes.
 /// </remarks>
-internal sealed class KeyEvents
+public sealed class KeyEvents
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
     private static readonly SessionKey s_key = RecordFamilies.Messages.KeyOf("key-events");

@@ -2,7 +2,7 @@ namespace Holdfast.Messaging;
 
 /// <summary>What a client has published, or a key event. It owns its bytes, which all its receivers share.</summary>
 /// <param name="Channel">A channel or a shard channel.</param>
-internal sealed record Message(Topic Channel, ReadOnlyMemory<byte> Payload)
+public sealed record Message(Topic Channel, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The object, its arrays and its place in a queue.</summary>
     private const int OverheadBytes = 160;
@@ -17,4 +17,4 @@ internal sealed record Message(Topic Channel, ReadOnlyMemory<byte> Payload)
 
 /// <summary>A message for one subscriber.</summary>
 /// <param name="Topic">The subscription that it matches.</param>
-internal readonly record struct Delivery(Topic Topic, Message Message);
+public readonly record struct Delivery(Topic Topic, Message Message);

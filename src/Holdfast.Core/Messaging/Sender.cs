@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging;
 

@@ -2,7 +2,7 @@ namespace Holdfast.Messaging;
 
 /// <summary>One connection's subscriptions, and the messages that it has yet to send. Any thread may add a message or drop it.</summary>
 /// <param name="dropped">Is called once, with the reason, when the subscriber would miss a message. The connection must then end.</param>
-internal sealed class Subscriber(IMessageBudget budget, Action<DropReason> dropped) : IDisposable
+public sealed class Subscriber(IMessageBudget budget, Action<DropReason> dropped) : IDisposable
 {
     /// <summary>The hard limit that Redis has by default.</summary>
     public const int MaxQueuedBytes = 32 * 1024 * 1024;
@@ -153,7 +153,7 @@ internal sealed class Subscriber(IMessageBudget budget, Action<DropReason> dropp
 }
 
 /// <summary>Why a subscriber is disconnected. As on Redis, that is how a client learns that it has missed messages.</summary>
-internal enum DropReason
+public enum DropReason
 {
     /// <summary>It does not read its messages.</summary>
     TooSlow,

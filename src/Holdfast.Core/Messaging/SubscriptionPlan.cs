@@ -1,7 +1,7 @@
 namespace Holdfast.Messaging;
 
 /// <summary>The subscriptions of one client, with the changes of the transaction so far. It does no I/O.</summary>
-internal sealed class SubscriptionPlan(Subscriber subscriber)
+public sealed class SubscriptionPlan(Subscriber subscriber)
 {
     private readonly OrderedDictionary<Topic, bool> _changes = [];
     private readonly int[] _counts = [.. Enum.GetValues<TopicKind>().Select(subscriber.Topics.CountOf)];

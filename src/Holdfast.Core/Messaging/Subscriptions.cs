@@ -3,7 +3,7 @@ using Holdfast.Messaging.Shared;
 namespace Holdfast.Messaging;
 
 /// <summary>The subscribers of this instance. It is also the whole bus of a store that no other instance shares. Thread-safe.</summary>
-internal sealed class Subscriptions : IMessageBus, IAudience
+public sealed class Subscriptions : IMessageBus, IAudience
 {
     /// <summary>The names of all subscriptions, each with <see cref="OverheadBytes"/>.</summary>
     public const long MaxBytes = 64 * 1024 * 1024;

@@ -3,7 +3,7 @@ using Holdfast.Values;
 namespace Holdfast.Messaging;
 
 /// <summary>The numbers are stored.</summary>
-internal enum TopicKind : byte
+public enum TopicKind : byte
 {
     Channel = 0,
     Pattern = 1,
@@ -13,7 +13,7 @@ internal enum TopicKind : byte
 }
 
 /// <summary>What a client can subscribe to. The name can contain a session id.</summary>
-internal readonly record struct Topic(TopicKind Kind, ReadOnlyMemory<byte> Name)
+public readonly record struct Topic(TopicKind Kind, ReadOnlyMemory<byte> Name)
 {
     /// <summary>
     /// Each client of StackExchange.Redis subscribes to this channel, for news of another primary. There never are any. So it stays within

@@ -1,7 +1,7 @@
 namespace Holdfast.Messaging;
 
 /// <summary>The topics of one client, in the order of their subscription.</summary>
-internal sealed class TopicSet
+public sealed class TopicSet
 {
     private readonly Dictionary<Topic, long> _places = [];
     private readonly int[] _counts = new int[Enum.GetValues<TopicKind>().Length];

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Naming;
 
 /// <summary>Lists all keys of a store, a page at a time.</summary>
-internal static class KeyWalk
+public static class KeyWalk
 {
     private const int PageKeys = 1000;
 

@@ -5,4 +5,4 @@ namespace Holdfast.Naming;
 /// <param name="UnlistedWithoutTtl">Those of them that never expire.</param>
 /// <param name="OfPreviousKey">The keys that only <c>listing.previous_key_file</c> lists.</param>
 /// <param name="NeedsPreviousKey">Whether that setting must stay; null without it.</param>
-internal sealed record ListingReport(long Unlisted, long UnlistedWithoutTtl, long OfPreviousKey, bool? NeedsPreviousKey);
+public sealed record ListingReport(long Unlisted, long UnlistedWithoutTtl, long OfPreviousKey, bool? NeedsPreviousKey);

@@ -1,5 +1,5 @@
-using Holdfast.Sessions;
-using Holdfast.Systems;
+using Holdfast.Storage;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Naming;
 

@@ -1,5 +1,5 @@
 using Holdfast.Peers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Naming;
@@ -9,7 +9,7 @@ namespace Holdfast.Naming;
 /// A read only queues its key. The store then replaces the entry's bytes if they are unchanged, and keeps the version and the
 /// expiry. An ordinary write could undo a logout, and would break a WATCH.
 /// </remarks>
-internal sealed partial class NameUpkeep
+public sealed partial class NameUpkeep
 {
     // Each rest lasts so many times as long as the work before it.
     private const int RestAfterPage = 4;

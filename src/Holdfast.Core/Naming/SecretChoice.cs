@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Holdfast.Peers;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Naming;
 

@@ -3,7 +3,7 @@ using Holdfast.Peers;
 namespace Holdfast.Naming;
 
 /// <summary>How the listing key of this instance relates to those of its peers.</summary>
-internal enum SecretPhase
+public enum SecretPhase
 {
     /// <summary>The peers are not known yet.</summary>
     Unknown,

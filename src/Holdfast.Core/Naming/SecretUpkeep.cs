@@ -1,13 +1,13 @@
 using Holdfast.Frameworks;
 using Holdfast.Peers;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Naming;
 
 /// <summary>Gives the present secret to older values in the background, and counts the values that have another one.</summary>
 /// <remarks>As in <see cref="NameUpkeep"/>, a read only queues its key. With listing, the search reads the values that nobody uses.</remarks>
-internal sealed class SecretUpkeep
+public sealed class SecretUpkeep
 {
     private const int ReadsAtOnce = 16;
 

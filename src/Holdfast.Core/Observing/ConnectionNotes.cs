@@ -1,15 +1,15 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Observing;
 
 /// <summary>A page has found its session. A proxy carries this fact from one instance to the next.</summary>
 /// <param name="KeyHash">The same on every instance.</param>
 /// <param name="AtMs">By the store's clock. The read was not later than this.</param>
-internal sealed record SessionLoad(ulong KeyHash, long AtMs);
+public sealed record SessionLoad(ulong KeyHash, long AtMs);
 
 /// <summary>What a connection has done lately. In PHP, a connection serves one page at a time, so this is what that page has done.</summary>
-internal sealed class ConnectionNotes
+public sealed class ConnectionNotes
 {
     /// <summary>The session that it has found last. Null if it has since missed or deleted that session.</summary>
     public SessionLoad? Load { get; set; }

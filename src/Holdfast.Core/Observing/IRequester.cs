@@ -1,7 +1,7 @@
 namespace Holdfast.Observing;
 
 /// <summary>The client of a request. Its names have nothing that a client can choose freely.</summary>
-internal interface IRequester
+public interface IRequester
 {
     /// <summary>From <see cref="Origins"/>.</summary>
     string Origin { get; }

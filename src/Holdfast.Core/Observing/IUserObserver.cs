@@ -1,18 +1,18 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Observing;
 
 /// <summary>A request that has failed, or that took so long that a client may have given up.</summary>
 /// <param name="IsLostRead">True if it was a read whose client got an error, or had hung up before the reply.</param>
 /// <param name="IsProxied">True if it came through a proxy, which may have repeated it on another instance.</param>
-internal readonly record struct Trouble(bool HasFailed, TimeSpan Took, bool IsLostRead, bool IsProxied = false)
+public readonly record struct Trouble(bool HasFailed, TimeSpan Took, bool IsLostRead, bool IsProxied = false)
 {
     /// <summary>The shortest timeout of a framework, which is that of Rails.</summary>
     public static readonly TimeSpan SlowFrom = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>Hears what happens to users. It never changes a reply. Any thread may call it, and no call waits.</summary>
-internal interface IUserObserver
+public interface IUserObserver
 {
     /// <summary>For each key of a served request.</summary>
     void NoteUse(in SessionKey key, in KeyUse use, IRequester client, long nowMs);

@@ -1,11 +1,11 @@
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Observing;
 
 /// <summary>The first byte of a stored <see cref="KeyRecord"/>.</summary>
-internal enum RecordKind : byte
+public enum RecordKind : byte
 {
     Deleted = (byte)'d',
     Renamed = (byte)'r',
@@ -26,7 +26,7 @@ internal enum RecordKind : byte
 
 /// <summary>One event in the history of a key.</summary>
 /// <param name="AtMs">By the store's clock.</param>
-internal sealed record KeyRecord(RecordKind Kind, long AtMs)
+public sealed record KeyRecord(RecordKind Kind, long AtMs)
 {
     /// <summary>A command that deletes so many keys is no logout of one user.</summary>
     public const int BulkKeys = 10;

@@ -1,16 +1,16 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Observing;
 
-internal enum KeyRead : byte
+public enum KeyRead : byte
 {
     None,
     Hit,
     Miss,
 }
 
-internal enum KeyWrite : byte
+public enum KeyWrite : byte
 {
     None,
 
@@ -29,7 +29,7 @@ internal enum KeyWrite : byte
 /// <summary>What a served request has done with one key: first the read, and then the write.</summary>
 /// <param name="ExpiresAtMs">The expiry afterwards; 0 for never.</param>
 /// <param name="Expired">What a miss has found.</param>
-internal readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long ExpiresAtMs = 0, ExpiredEntry? Expired = null)
+public readonly record struct KeyUse(KeyRead Read, KeyWrite Write, long ExpiresAtMs = 0, ExpiredEntry? Expired = null)
 {
     /// <summary>The commands of one pipeline can miss a key several times, and after its delete.</summary>
     public int Misses { get; init; } = Read == KeyRead.Miss ? 1 : 0;

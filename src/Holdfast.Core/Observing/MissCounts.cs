@@ -1,4 +1,4 @@
 namespace Holdfast.Observing;
 
 /// <summary>Reads that found no key, by how the key had ended.</summary>
-internal sealed record MissCounts(long Expired, long Deleted, long Flushed, long Unknown);
+public sealed record MissCounts(long Expired, long Deleted, long Flushed, long Unknown);

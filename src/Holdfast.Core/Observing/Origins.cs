@@ -3,7 +3,7 @@ using Holdfast.Access;
 namespace Holdfast.Observing;
 
 /// <summary>Names who has ended a key. The names are stored, and follow the word "by".</summary>
-internal static class Origins
+public static class Origins
 {
     public const string Operator = "'holdfast sessions end-all'";
     public const string OperatorByChoice = "an operator, with 'holdfast sessions end'";

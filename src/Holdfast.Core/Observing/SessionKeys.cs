@@ -3,7 +3,7 @@ namespace Holdfast.Observing;
 /// <summary>The sessions of one application.</summary>
 /// <param name="Pattern">The common start of their keys and a <c>*</c>. It has no id.</param>
 /// <param name="Basis"><c>certain</c> if Holdfast recognizes them by itself, and <c>setting</c> if only a setting names them.</param>
-internal sealed record SessionKeys(int Database, string Pattern, long InUse, string Basis)
+public sealed record SessionKeys(int Database, string Pattern, long InUse, string Basis)
 {
     /// <summary>Its name for people; null if it is unknown.</summary>
     public string? Framework { get; init; }

@@ -4,7 +4,7 @@ namespace Holdfast.Observing;
 /// <param name="InUse">The sessions that were read in the last five minutes, and have not ended.</param>
 /// <param name="Logins">New sessions that were read again.</param>
 /// <param name="Logouts">Sessions in use that a client has deleted.</param>
-internal sealed record UserReport(long InUse, long Logins, long Logouts, MissCounts Misses)
+public sealed record UserReport(long InUse, long Logins, long Logouts, MissCounts Misses)
 {
     /// <summary>True if the sample has only a part of the sessions in use.</summary>
     public bool IsEstimate { get; init; }

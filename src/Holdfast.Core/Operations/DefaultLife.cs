@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
 /// <summary>The life of a string that a command writes without a time. On Redis, and on a new store, it has no end.</summary>
-internal sealed class DefaultLife
+public sealed class DefaultLife
 {
     private readonly string _reason;
     private readonly ILogger _logger;

@@ -1,7 +1,7 @@
 namespace Holdfast.Operations;
 
 /// <summary>The backups in <c>backup.path</c>, as clients see them. Thread-safe, and no member blocks.</summary>
-internal interface IBackgroundBackups
+public interface IBackgroundBackups
 {
     string Folder { get; }
 
@@ -18,7 +18,7 @@ internal interface IBackgroundBackups
 /// <param name="LastSave">When the newest backup became complete, in seconds since the Unix epoch; 0 without one.</param>
 /// <param name="LastDuration">Of the last attempt since the start.</param>
 /// <param name="Saves">The backups that were completed since the start.</param>
-internal readonly record struct BackupActivity(
+public readonly record struct BackupActivity(
     DateTimeOffset? RunningSince,
     long LastSave,
     bool HasFailed,

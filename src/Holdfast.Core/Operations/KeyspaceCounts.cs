@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Operations;
 
 /// <summary>The sizes of the databases for <c>INFO</c>, the metrics and the status. Thread-safe.</summary>
 /// <remarks>Tools ask every second, and some clients on each connection. So a count that was costly is reused for a while.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim without a wait handle owns nothing.")]
-internal sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
+public sealed class KeyspaceCounts(IKeyListing listing, TimeProvider time)
 {
     private const int CostlyKeys = 1000;
 

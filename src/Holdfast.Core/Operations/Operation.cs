@@ -2,7 +2,7 @@ namespace Holdfast.Operations;
 
 /// <summary>What a request does to its keys. The rights that it needs follow from this.</summary>
 [Flags]
-internal enum Operation
+public enum Operation
 {
     /// <summary>It touches no key, so every caller may send it.</summary>
     None = 0,

@@ -4,7 +4,7 @@ namespace Holdfast.Operations;
 
 /// <summary>Ends a whole transaction, because of a limit or a failure of the storage. No script can catch it.</summary>
 /// <param name="message">For the client. It never contains a key or a value.</param>
-internal sealed class OperationException(string message, Outcome outcome, Refusal? refusal = null) : Exception(message)
+public sealed class OperationException(string message, Outcome outcome, Refusal? refusal = null) : Exception(message)
 {
     public Outcome Outcome => outcome;
 

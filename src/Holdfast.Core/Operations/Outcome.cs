@@ -3,7 +3,7 @@ using Holdfast.Limiting;
 namespace Holdfast.Operations;
 
 /// <summary>How a request ended. Each door says it in its own protocol.</summary>
-internal enum Outcome
+public enum Outcome
 {
     Done,
 

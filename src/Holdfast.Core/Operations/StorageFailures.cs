@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Operations;
 
 /// <summary>Turns what a store says into an outcome, and logs and counts each failure.</summary>
-internal sealed class StorageFailures
+public sealed class StorageFailures
 {
     private const string Unavailable = "unavailable";
     private const string OutOfSpace = "out_of_space";

@@ -1,11 +1,11 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
 
 /// <summary>Makes a new paged collection from packed ones. The builder adds the rows in sorted order, and uploads full pages.</summary>
-internal sealed class CollectionBuilder : IMemoryMeter
+public sealed class CollectionBuilder : IMemoryMeter
 {
     /// <summary>The memory in which <see cref="AddAsync"/> sorts an item.</summary>
     public const int SortBytesPerItem = 40;

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Pages;
 
 /// <summary>How the pages of a collection reach the store. A failure is an exception of the implementer's choice.</summary>
-internal interface IPageCalls
+public interface IPageCalls
 {
     /// <inheritdoc cref="IEntryStore.NowMs"/>
     long NowMs { get; }

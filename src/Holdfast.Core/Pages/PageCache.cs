@@ -1,11 +1,11 @@
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
 
 /// <summary>Keeps decrypted pages by their addresses, in tables of a fixed size. Thread-safe.</summary>
 /// <remarks>An address comes from a root, and names one version. So the cache is never outdated, also across instances.</remarks>
-internal sealed class PageCache
+public sealed class PageCache
 {
     private const int MaxPageBytes = 4 * 1024;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Holdfast.Sealing;
+using Holdfast.Storage.Sealing;
 using Holdfast.Values;
 
 namespace Holdfast.Pages;

@@ -5,4 +5,4 @@ namespace Holdfast.Pages;
 
 /// <summary>What one transaction or one copy of a move needs to use paged collections.</summary>
 /// <param name="Cache">Null for none.</param>
-internal sealed record PageContext(IPageCalls Calls, IMemoryMeter Meter, PageLimits Limits, PageCache? Cache = null);
+public sealed record PageContext(IPageCalls Calls, IMemoryMeter Meter, PageLimits Limits, PageCache? Cache = null);

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Pages;
 
 /// <summary>The service's own entries that belong to a paged collection, beside its <see cref="OwnerKey"/>. Its id is no secret.</summary>
-internal static class PageKeys
+public static class PageKeys
 {
     public static SessionKey Page(long collection, long number) => PageKey.Of(collection, number);
 

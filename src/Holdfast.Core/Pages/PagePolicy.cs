@@ -1,8 +1,8 @@
-using Holdfast.Configuration;
 using Holdfast.Limiting;
 using Holdfast.Operations;
+using Holdfast.Options;
 using Holdfast.Peers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
 
@@ -13,7 +13,7 @@ namespace Holdfast.Pages;
 /// Version 0.4 answers a root with an error, and never as a missing key. So an instance creates no pages while the list of
 /// instances has one of that version. A large collection that 0.4 has written gets its pages at its next write.
 /// </remarks>
-internal sealed class PagePolicy(RedisOptions options, IEntryStore store, Roster roster, Limits limits)
+public sealed class PagePolicy(RedisOptions options, IEntryStore store, Roster roster, Limits limits)
 {
     private static readonly Limitation s_noPages = new(
         "this storage keeps a collection in one entry",

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Pages;
@@ -10,7 +10,7 @@ namespace Holdfast.Pages;
 /// Removes the pages of each collection whose root is gone: deleted, replaced, expired, flushed, or never written. The owner's record goes
 /// last, so a sweep that is cut off is done again. Several instances may sweep at once.
 /// </summary>
-internal sealed partial class PageSweeper(IEntryStore store, IPageOwners owners, TimeProvider time, ILogger logger)
+public sealed partial class PageSweeper(IEntryStore store, IPageOwners owners, TimeProvider time, ILogger logger)
 {
     private const int PagesPerCommit = 256;
 

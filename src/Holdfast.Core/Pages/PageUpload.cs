@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Pages;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Pages;
 /// read the pages yet. If the root never follows, the <see cref="PageSweeper"/> removes them.
 /// </summary>
 /// <remarks>Each commit, that of the root too, must also put the <see cref="PageOwner"/>. That stops a sweep that has seen the upload expire.</remarks>
-internal sealed class PageUpload(long collection, IPageCalls calls)
+public sealed class PageUpload(long collection, IPageCalls calls)
 {
     public const int BytesPerCommit = 512 * 1024;
 

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values.Paging;
 
 namespace Holdfast.Pages;
@@ -7,4 +7,4 @@ namespace Holdfast.Pages;
 /// <param name="Root">The value for the collection's key.</param>
 /// <param name="Changes">They concern the service's own entries, and must be in the commit of the root.</param>
 /// <param name="Writes">Has the pages for the cache, which may not be all.</param>
-internal sealed record PagedPut(long Collection, EntryKind Kind, byte[] Root, List<Change> Changes, PageWrites Writes);
+public sealed record PagedPut(long Collection, EntryKind Kind, byte[] Root, List<Change> Changes, PageWrites Writes);

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Holdfast.Sealing;
-using Holdfast.Sessions;
+using Holdfast.Storage;
+using Holdfast.Storage.Sealing;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
 
@@ -9,7 +9,7 @@ namespace Holdfast.Pages;
 
 /// <summary>Connects a <see cref="PagedCollection"/> to the entries of a store. docs/internals/design/entries.md has the reasons.</summary>
 /// <remarks>The entry of its key has the collection's id, the secret of its pages, and then the root of <see cref="PageFormat"/>.</remarks>
-internal sealed class StoredCollection : IPageSource
+public sealed class StoredCollection : IPageSource
 {
     private const int HeadBytes = EntryKinds.CollectionIdBytes + PageCipher.SecretBytes;
 

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Peers;
 
 /// <summary>The rows of all instances. They are one entry of the store, because Kask's table cannot list its keys.</summary>
 /// <remarks>On that table, a write can undo another instance's. So each instance checks its row whenever it reads the list.</remarks>
-internal sealed class InstanceList(IEntryStore store)
+public sealed class InstanceList(IEntryStore store)
 {
     public const int MaxRows = 256;
     public const long ForgetAfterMs = 10 * TimeSpan.MillisecondsPerMinute;

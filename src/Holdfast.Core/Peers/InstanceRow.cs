@@ -9,7 +9,7 @@ namespace Holdfast.Peers;
 /// <param name="Address">Its main listener. For a wildcard, the first address of its machine.</param>
 /// <param name="Urls">Where its <c>/readyz</c> may answer a peer.</param>
 /// <param name="Settings">A digest of each setting that must agree, by its name.</param>
-internal sealed record InstanceRow(
+public sealed record InstanceRow(
     string Id,
     string Machine,
     string Address,
@@ -40,7 +40,7 @@ internal sealed record InstanceRow(
     /// <remarks>Null up to version 0.5. When such a peer writes the list, each row loses this field until its next renewal.</remarks>
     public IReadOnlyList<string>? Formats { get; init; }
 
-    /// <summary>The marks of the instance's <see cref="Sessions.ValueSecrets"/>.</summary>
+    /// <summary>The marks of the instance's <see cref="Storage.ValueSecrets"/>.</summary>
     /// <remarks>They stand among the formats, because version 0.7 keeps that list when it writes the rows of its peers.</remarks>
     public static IEnumerable<string> FormatsOf(IEnumerable<uint> marks) => marks.Select(mark => $"secret {mark:x8}");
 

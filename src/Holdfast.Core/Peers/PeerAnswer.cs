@@ -5,7 +5,7 @@ namespace Holdfast.Peers;
 
 /// <summary>All that travels between instances.</summary>
 /// <param name="Id">As in the <see cref="InstanceRow"/> of the instance that answers, and so is the place.</param>
-internal sealed record PeerAnswer(string Id, string Place, PeerState State)
+public sealed record PeerAnswer(string Id, string Place, PeerState State)
 {
     /// <summary>With this header, <c>/readyz</c> gives a peer's answer. A path of its own could hide a session of that name.</summary>
     public const string Header = "Holdfast-Peer";
@@ -22,4 +22,4 @@ internal sealed record PeerAnswer(string Id, string Place, PeerState State)
 )]
 [JsonSerializable(typeof(PeerAnswer))]
 [JsonSerializable(typeof(List<InstanceRow>))]
-internal sealed partial class PeerJson : JsonSerializerContext;
+public sealed partial class PeerJson : JsonSerializerContext;

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Peers;
 
 [JsonConverter(typeof(JsonStringEnumConverter<PeerState>))]
-internal enum PeerState
+public enum PeerState
 {
     /// <summary>It can read, and asks for requests.</summary>
     Serving,

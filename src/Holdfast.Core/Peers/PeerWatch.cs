@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Health;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Peers;
@@ -9,7 +9,7 @@ namespace Holdfast.Peers;
 /// Keeps asking the peers, gives their answers and the probe's to the <see cref="PoolRule"/>, and takes the instance out of
 /// the pool and back. Thread-safe.
 /// </summary>
-internal sealed class PeerWatch : IDisposable
+public sealed class PeerWatch : IDisposable
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_askInterval = TimeSpan.FromSeconds(1);

@@ -67,7 +67,7 @@ internal sealed class PoolRule
     }
 
     /// <summary>Updates <see cref="Reason"/>.</summary>
-    /// <param name="mayLackOneMachine">As <see cref="Sessions.StoreState.MayLackOneMachine"/>. A sole peer may have run on that machine.</param>
+    /// <param name="mayLackOneMachine">As <see cref="Storage.StoreState.MayLackOneMachine"/>. A sole peer may have run on that machine.</param>
     public void Judge(TimeSpan now, bool mayLackOneMachine)
     {
         if (_unreadSince is not { } since || now - since < s_leaveAfter)

@@ -3,7 +3,7 @@ namespace Holdfast.Peers;
 /// <summary>The instances on one storage, as far as this one knows them. The <see cref="PeerWatch"/> keeps it up to date. Thread-safe.</summary>
 /// <remarks>The roster needs no store, so the start builds it first. Until the peers have been asked, it promises nothing about them.</remarks>
 /// <param name="own">Null for a storage that only one instance can open.</param>
-internal sealed class Roster(InstanceRow? own)
+public sealed class Roster(InstanceRow? own)
 {
     /// <summary>Each instance reads the list of instances, and renews its own row, this often.</summary>
     public static readonly TimeSpan ListInterval = TimeSpan.FromSeconds(2);
@@ -73,5 +73,5 @@ internal sealed class Roster(InstanceRow? own)
     public void NoteFirstRound() => _firstRound.TrySetResult();
 
     /// <summary>The rows of the peers in the storage, and when they were read.</summary>
-    internal sealed record Listing(InstanceRow[] Rows, long AtMs, bool HasOwn);
+    public sealed record Listing(InstanceRow[] Rows, long AtMs, bool HasOwn);
 }

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Records;
 
 /// <summary>A store fails a whole read if one entry is damaged. This class still reads the intact entries.</summary>
-internal static class Damage
+public static class Damage
 {
     /// <summary>Halves the keys until each damaged entry is alone.</summary>
     /// <param name="read">Returns one result for each key.</param>

@@ -1,11 +1,11 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Records;
 
 /// <summary>One of Holdfast's own records, as it was read. Its changes fail if somebody has written it since.</summary>
 /// <remarks>Kask's table has no versions. There, the last write of an existing record wins.</remarks>
 /// <param name="Bytes">Null for a missing record.</param>
-internal readonly record struct OwnRecord(SessionKey Key, byte[]? Bytes, Entry Basis)
+public readonly record struct OwnRecord(SessionKey Key, byte[]? Bytes, Entry Basis)
 {
     /// <summary>Copies the entry's value, and disposes of it.</summary>
     public static OwnRecord Take(SessionKey key, Entry? entry)

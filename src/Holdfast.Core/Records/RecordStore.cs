@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Records;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Records;
 /// A store answers on a thread that serves clients, or on its only writing thread. Each method leaves that thread before it returns.
 /// A method that returns no result of the store throws a <see cref="StoreFailedException"/> for a failure.
 /// </remarks>
-internal sealed class RecordStore(IEntryStore store)
+public sealed class RecordStore(IEntryStore store)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Records;
 
@@ -12,7 +12,7 @@ namespace Holdfast.Records;
 /// </remarks>
 /// <param name="Id">Random. Backups and repairs keep it.</param>
 /// <param name="AcceptedAtMs">When an operator last ran <c>holdfast accept-storage</c> on this storage; 0 for never.</param>
-internal sealed record StorageIdentity(string Id, long AcceptedAtMs = 0)
+public sealed record StorageIdentity(string Id, long AcceptedAtMs = 0)
 {
     /// <summary>An acceptance must reach a proxy that was down, but must not cover a mistake that is made months later.</summary>
     private const long AcceptanceMs = TimeSpan.MillisecondsPerDay;

@@ -1,7 +1,7 @@
 namespace Holdfast.Telemetry;
 
 /// <summary>Log lines about the data folder and its backups. Ids 720–729.</summary>
-internal static partial class BackupLog
+public static partial class BackupLog
 {
     [LoggerMessage(
         720,

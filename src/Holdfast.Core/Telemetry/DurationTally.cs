@@ -1,4 +1,4 @@
-using Holdfast.Sessions.Counting;
+using Holdfast.Storage.Counting;
 
 namespace Holdfast.Telemetry;
 

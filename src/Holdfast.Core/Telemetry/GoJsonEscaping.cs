@@ -7,7 +7,7 @@ namespace Holdfast.Telemetry;
 /// Escapes text like Go's encoding/json, because Kask's error documents have this format. Besides the characters that JSON requires, this
 /// escapes <c>&lt; &gt; &amp;</c> and the two Unicode line separators.
 /// </summary>
-internal static class GoJsonEscaping
+public static class GoJsonEscaping
 {
     private static readonly SearchValues<byte> s_escaped = SearchValues.Create([
         .. Enumerable.Range(0, 0x20).Select(value => (byte)value),

@@ -6,7 +6,7 @@ namespace Holdfast.Telemetry;
 /// All log lines of the program. Their ids never change. Texts that Kask also has are the same as in Kask. The request's id is a separate
 /// parameter and becomes the field <c>request_id</c>.
 /// </summary>
-internal static partial class Log
+public static partial class Log
 {
     /// <summary>Kask's id for a request that has none.</summary>
     public const string NoRequestId = "00000000-0000-0000-0000-000000000000";

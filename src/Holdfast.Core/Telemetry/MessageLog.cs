@@ -1,7 +1,7 @@
 namespace Holdfast.Telemetry;
 
 /// <summary>The log lines of publish and subscribe, and of key events. None has a channel or a payload.</summary>
-internal static partial class MessageLog
+public static partial class MessageLog
 {
     [LoggerMessage(800, LogLevel.Warning, "Messages or key events may not have reached their subscribers: {Reason}")]
     public static partial void MessagesLost(this ILogger logger, string reason);

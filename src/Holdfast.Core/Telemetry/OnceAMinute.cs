@@ -1,7 +1,7 @@
 namespace Holdfast.Telemetry;
 
 /// <summary>Lets one line into the log at once, and then one a minute. Thread-safe.</summary>
-internal sealed class OnceAMinute(TimeProvider time)
+public sealed class OnceAMinute(TimeProvider time)
 {
     private readonly Lock _lock = new();
     private long? _taken;

@@ -1,7 +1,7 @@
 namespace Holdfast.Telemetry;
 
 /// <summary>The last notable log lines, kept in memory for operators. Lines about a single request are left out.</summary>
-internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
+public sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
 {
     /// <summary>The id of the log line about a flush.</summary>
     public const int FlushId = 772;
@@ -75,4 +75,4 @@ internal sealed class RecentEvents(TimeProvider time) : ILoggerProvider, ILogger
 
 /// <param name="At">When the line was logged; the last time, if it was logged several times in a row.</param>
 /// <param name="Count">How often it was logged in a row. The oldest flush also counts the earlier flushes.</param>
-internal sealed record RecentEvent(DateTimeOffset At, string Level, string Text, int Count);
+public sealed record RecentEvent(DateTimeOffset At, string Level, string Text, int Count);

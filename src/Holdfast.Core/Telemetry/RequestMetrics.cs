@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
-using Holdfast.Sessions.Counting;
+using Holdfast.Storage.Counting;
 
 namespace Holdfast.Telemetry;
 
@@ -10,7 +10,7 @@ namespace Holdfast.Telemetry;
 /// Each request is counted once, by method and status code (<see cref="DurationTally"/>). All request metrics are computed from these
 /// counts when they are read. The labels have a fixed set of values.
 /// </remarks>
-internal sealed class RequestMetrics
+public sealed class RequestMetrics
 {
     public const string MeterName = "Holdfast";
 

@@ -5,7 +5,7 @@ namespace Holdfast.Telemetry;
 
 /// <summary>The answer of <c>GET /admin/requests</c>. Counts start at zero with the process.</summary>
 /// <param name="Seconds">How long the process has counted.</param>
-internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount> Requests)
+public sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount> Requests)
 {
     /// <summary>They cover only the last minute. A server of an older version sends none.</summary>
     public WriterReport? Writers { get; init; }
@@ -20,7 +20,7 @@ internal sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount>
     public IReadOnlyList<RequestCount>? HttpRequests { get; init; }
 }
 
-internal sealed record RequestCount(string Method, int Status, long Count);
+public sealed record RequestCount(string Method, int Status, long Count);
 
 /// <param name="Result">As in <c>holdfast_redis_commands_total</c>.</param>
-internal sealed record CommandCount(string Command, string Result, long Count);
+public sealed record CommandCount(string Command, string Result, long Count);

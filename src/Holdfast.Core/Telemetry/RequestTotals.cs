@@ -4,7 +4,7 @@ namespace Holdfast.Telemetry;
 /// <param name="Bounds">Upper bounds of the buckets, ascending.</param>
 /// <param name="Buckets">Requests by duration, with one more bucket for longer ones.</param>
 /// <param name="Errors">Requests that were answered with 5xx.</param>
-internal sealed record RequestTotals(IReadOnlyList<TimeSpan> Bounds, IReadOnlyList<long> Buckets, long Errors)
+public sealed record RequestTotals(IReadOnlyList<TimeSpan> Bounds, IReadOnlyList<long> Buckets, long Errors)
 {
     public long Requests => Buckets.Sum();
 

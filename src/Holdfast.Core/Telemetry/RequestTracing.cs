@@ -6,7 +6,7 @@ namespace Holdfast.Telemetry;
 /// The SERVER span of a session request, as in OpenTelemetry's conventions for HTTP. The span never contains the key: the name has the
 /// route, and the path is redacted.
 /// </summary>
-internal sealed class RequestTracing(string baseUri)
+public sealed class RequestTracing(string baseUri)
 {
     public const string SourceName = "Holdfast";
 

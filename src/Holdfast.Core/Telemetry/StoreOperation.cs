@@ -1,7 +1,7 @@
 namespace Holdfast.Telemetry;
 
 /// <summary>The operations of a store, for logs and metrics.</summary>
-internal enum StoreOperation
+public enum StoreOperation
 {
     Read,
     Write,

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Threading;
 
@@ -13,7 +13,7 @@ namespace Holdfast.Threading;
 /// </para>
 /// </remarks>
 /// <param name="pauses">Null if nothing watches this process.</param>
-internal sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch? pauses)
+public sealed class ArrivalClock(Socket? socket, TimeProvider time, PauseWatch? pauses)
 {
     private static readonly long s_millisecond = TimeProvider.System.TimestampFrequency / 1000;
     private static readonly long s_shortestSilence = 50 * s_millisecond;

@@ -1,7 +1,7 @@
 namespace Holdfast.Threading;
 
 /// <summary>Keeps work in its synchronization context. The program has none. A simulation has one, with a single thread and a virtual clock.</summary>
-internal static class Continuations
+public static class Continuations
 {
     /// <summary>Waits for a task, and ignores how it ends.</summary>
     public const ConfigureAwaitOptions Quietly =

@@ -1,10 +1,10 @@
 namespace Holdfast.Threading;
 
 /// <summary>A time in which a process has stood still, or has not read a connection. Both ends are timestamps.</summary>
-internal sealed record Pause(long Began, long Ended);
+public sealed record Pause(long Began, long Ended);
 
 /// <summary>Tells a process that has stood still from one that was idle, by a gap in its heartbeat. Thread-safe.</summary>
-internal sealed class PauseWatch(TimeProvider time)
+public sealed class PauseWatch(TimeProvider time)
 {
     public static readonly TimeSpan BeatInterval = TimeSpan.FromMilliseconds(25);
 

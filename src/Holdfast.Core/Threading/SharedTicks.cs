@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Threading;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Threading;
 /// Waking the timer's thread and the pool costs more than the usual step of a loop. Loops that each wait for their own second drift
 /// apart, and then each one pays that cost.
 /// </remarks>
-internal static class SharedTicks
+public static class SharedTicks
 {
     private const int PerSecond = 2;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Threading;
 
@@ -14,7 +14,7 @@ namespace Holdfast.Threading;
 /// round is no faster. On Windows, .NET has no socket threads, and each reply leaves at once.
 /// </remarks>
 /// <param name="requestEnd">Makes the socket thread call <see cref="End"/> soon. Any thread may call it. Null for no waiting.</param>
-internal sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
+public sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
 {
     /// <summary>After so many rounds with one reply, waiting only costs time.</summary>
     private const int MaxLonelyRounds = 8;

@@ -4,7 +4,7 @@ namespace Holdfast.Threading;
 /// Many clients share a socket thread, the commit thread and the threads of the pool. One busy client must not block them. Each
 /// thread counts its requests and their bytes. From time to time, the connection whose request is next moves to the end of the pool's queue.
 /// </summary>
-internal static class ThreadTurn
+public static class ThreadTurn
 {
     private const int Requests = 512;
 

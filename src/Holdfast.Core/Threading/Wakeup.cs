@@ -2,7 +2,7 @@ namespace Holdfast.Threading;
 
 /// <summary>Lets a loop sleep until it has work, so that an idle process needs no timer for it. Thread-safe.</summary>
 /// <remarks>The loop calls <see cref="NextAsync"/> first, and then looks for work. So it misses none that comes in between.</remarks>
-internal sealed class Wakeup
+public sealed class Wakeup
 {
     private TaskCompletionSource? _next;
 

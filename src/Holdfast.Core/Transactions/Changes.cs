@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions;
 
 /// <summary>What the commit of an attempt has to do. Each level may include those before it.</summary>
-internal enum Changes : byte
+public enum Changes : byte
 {
     /// <summary>The attempt only reads, and needs no commit.</summary>
     None,

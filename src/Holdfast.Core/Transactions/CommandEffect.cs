@@ -7,4 +7,4 @@ namespace Holdfast.Transactions;
 /// <param name="Done">The operations that the command has performed.</param>
 /// <param name="Hits">Its reads that found an entry.</param>
 /// <param name="Written">The values that it has put.</param>
-internal record struct CommandEffect(Operation Done, int Hits = 0, int Misses = 0, WriteTally Written = default);
+public record struct CommandEffect(Operation Done, int Hits = 0, int Misses = 0, WriteTally Written = default);

@@ -2,7 +2,7 @@ namespace Holdfast.Transactions;
 
 /// <summary>One command, script or MULTI that deletes keys.</summary>
 /// <param name="origin">Who has sent it.</param>
-internal sealed class Deletion(string origin)
+public sealed class Deletion(string origin)
 {
     public string Origin => origin;
 

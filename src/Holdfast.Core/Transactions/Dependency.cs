@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions;
 
 /// <summary>How much of a key the commands of a transaction have seen. Each level includes those before it.</summary>
-internal enum Dependency : byte
+public enum Dependency : byte
 {
     None,
 

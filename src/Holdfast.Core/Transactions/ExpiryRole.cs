@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions;
 
 /// <summary>What a framework does with the expiry of a key. That decides how late the key may expire.</summary>
-internal enum ExpiryRole : byte
+public enum ExpiryRole : byte
 {
     /// <summary>The expiry ends the key, and nothing more is known.</summary>
     Plain,

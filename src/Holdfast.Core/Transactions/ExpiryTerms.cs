@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 
 /// <summary>How a client has named the expiry of a key, and what slack the commit gives to that expiry.</summary>
-internal readonly record struct ExpiryTerms
+public readonly record struct ExpiryTerms
 {
     /// <summary>True if the last renewal has named a time, and not a TTL.</summary>
     public bool IsAbsolute { get; init; }

@@ -4,7 +4,7 @@ using Holdfast.Values;
 namespace Holdfast.Transactions;
 
 /// <summary>A value that a store returns without its bytes. The value fetches items when a command asks, and the store edits it in place.</summary>
-internal interface ILazyEntry
+public interface ILazyEntry
 {
     EntryValue Open(Transaction transaction);
 
@@ -13,7 +13,7 @@ internal interface ILazyEntry
 }
 
 /// <summary>The items that the lazy entries of one attempt have fetched. A snapshot of versions cannot check those reads.</summary>
-internal interface ILazyReads
+public interface ILazyReads
 {
     /// <summary>Ends an attempt without changes, whose reads are from several moments.</summary>
     ValueTask<Attempt> CheckAsync();

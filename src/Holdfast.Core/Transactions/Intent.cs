@@ -2,7 +2,7 @@ namespace Holdfast.Transactions;
 
 /// <summary>What a client has asked for a key. The rules of logouts cannot tell that from the change alone.</summary>
 [Flags]
-internal enum Intent : byte
+public enum Intent : byte
 {
     None = 0,
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Pages;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Values;
@@ -11,7 +11,7 @@ namespace Holdfast.Transactions;
 
 /// <summary>One key in a transaction: the entry as read, and the planned change.</summary>
 /// <remarks>A transaction uses its first slot again, because most transactions have one key. So <see cref="Reset"/> must cover each member.</remarks>
-internal sealed class KeySlot
+public sealed class KeySlot
 {
     /// <summary>Whether the value of the basis has not been given back to the store.</summary>
     private bool _holdsValue;

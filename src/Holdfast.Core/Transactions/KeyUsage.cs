@@ -4,4 +4,4 @@ namespace Holdfast.Transactions;
 /// <param name="Requests">The commands that have used the key. A script or a queue of commands counts as one.</param>
 /// <param name="IsLookedUp">True if a command has asked for the stored entry, and not only read it in order to write or delete.</param>
 /// <param name="Misses">How many such commands have found nothing.</param>
-internal readonly record struct KeyUsage(int Requests, bool IsLookedUp, int Misses);
+public readonly record struct KeyUsage(int Requests, bool IsLookedUp, int Misses);

@@ -1,5 +1,5 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 
@@ -9,7 +9,7 @@ namespace Holdfast.Transactions;
 /// entries finds that note. Cassandra, the old store of a move and the entries of version 0.7 have no such note. Where their keys
 /// can be listed, their values are read instead.
 /// </remarks>
-internal static class LiveSessions
+public static class LiveSessions
 {
     private const int KeysPerPage = 5_000;
 

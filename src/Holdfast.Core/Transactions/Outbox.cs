@@ -1,5 +1,5 @@
 using Holdfast.Messaging;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions;
 /// The messages and key events of one attempt. The attempt only collects them, because it may run again. They leave after its commit, so a
 /// subscriber that reads a key sees the change that the message tells of.
 /// </summary>
-internal sealed class Outbox(Transaction transaction, Request request)
+public sealed class Outbox(Transaction transaction, Request request)
 {
     private List<Message>? _messages;
     private IAudience? _audience;

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry.Prefixes;
 using Holdfast.Values;
 

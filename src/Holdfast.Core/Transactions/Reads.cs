@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions;
 
 /// <summary>What a command needs from the store about its keys.</summary>
-internal enum Reads : byte
+public enum Reads : byte
 {
     /// <summary>The command replaces its keys without a look.</summary>
     Nothing,

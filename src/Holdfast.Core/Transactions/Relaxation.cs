@@ -5,7 +5,7 @@ namespace Holdfast.Transactions;
 /// names the commands.
 /// </summary>
 [Flags]
-internal enum Relaxation
+public enum Relaxation
 {
     None = 0,
 

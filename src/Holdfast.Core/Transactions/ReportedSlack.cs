@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 
@@ -6,7 +6,7 @@ namespace Holdfast.Transactions;
 /// <remarks>
 /// The embedded store shows slack only after a crash. Until a client has seen some, a save need not look up the entry that it replaces.
 /// </remarks>
-internal sealed class ReportedSlack
+public sealed class ReportedSlack
 {
     private long _untilMs;
 

@@ -3,17 +3,17 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
-using Holdfast.Configuration;
 using Holdfast.Frameworks;
 using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
 using Holdfast.Observing;
 using Holdfast.Operations;
+using Holdfast.Options;
 using Holdfast.Pages;
 using Holdfast.Pages.Repair;
 using Holdfast.Peers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Prefixes;
 using Holdfast.Telemetry.Writers;
@@ -25,7 +25,7 @@ namespace Holdfast.Transactions;
 
 /// <summary>The store, and all that the requests of both listeners share. Each request of a client goes through a <see cref="Running.Runner"/>.</summary>
 /// <remarks>A failure of the store is an outcome, and has been logged and counted.</remarks>
-internal sealed class SessionService
+public sealed class SessionService
 {
     private static readonly WriteResult s_leftPool = WriteResult.Permanent("this instance has left the pool");
 

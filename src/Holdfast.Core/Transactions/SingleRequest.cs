@@ -4,14 +4,14 @@ using System.Runtime.CompilerServices;
 using Holdfast.Limiting;
 using Holdfast.Observing;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions;
 
 /// <summary>A work that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
-internal abstract class SingleRequest : Work, IRequester
+public abstract class SingleRequest : Work, IRequester
 {
     private readonly ArrivalTime _arrival;
 

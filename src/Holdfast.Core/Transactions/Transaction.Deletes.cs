@@ -1,13 +1,13 @@
 using Holdfast.Observing;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions;
 
 /// <content>The deletes, logouts and flushes of a transaction.</content>
-internal sealed partial class Transaction
+public sealed partial class Transaction
 {
     /// <summary>The record of each database that the attempt flushes; null for none.</summary>
     public SortedList<int, KeyRecord>? Flushes { get; private set; }

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Frameworks;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
 using Holdfast.Values;
@@ -9,7 +9,7 @@ using Holdfast.Values;
 namespace Holdfast.Transactions;
 
 /// <content>The reads of a transaction, and the conditions that they add to its commit.</content>
-internal sealed partial class Transaction
+public sealed partial class Transaction
 {
     /// <summary>From this size on, the work on a value is long, and a copy for each waiting writer would use up the budget.</summary>
     private const int LargeValueBytes = 64 * 1024;

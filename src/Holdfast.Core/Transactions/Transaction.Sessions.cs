@@ -1,11 +1,11 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
 
 namespace Holdfast.Transactions;
 
 /// <content>What a transaction notes about sessions, so that their logouts are final.</content>
-internal sealed partial class Transaction
+public sealed partial class Transaction
 {
     /// <summary>Call this after a command has read a key as a page reads its session.</summary>
     /// <remarks>Where the id of an ended session is used again, this read tells the next login from a slow page.</remarks>

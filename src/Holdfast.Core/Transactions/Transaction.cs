@@ -2,7 +2,7 @@ using System.Buffers;
 using Holdfast.Frameworks;
 using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;
@@ -19,7 +19,7 @@ namespace Holdfast.Transactions;
 /// with an <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. A connection uses one transaction for
 /// one request after the other. This file has the writes, and the memory.
 /// </remarks>
-internal sealed partial class Transaction(SessionService service) : IMemoryMeter
+public sealed partial class Transaction(SessionService service) : IMemoryMeter
 {
     /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 1000;
@@ -322,7 +322,7 @@ internal sealed partial class Transaction(SessionService service) : IMemoryMeter
 
     private ExpiryRole RoleOf(KeySlot slot) =>
         slot.Value is { Kind: EntryKind.Hash }
-        && slot.Recognize(service.Recognizer) is { Framework.Renewal: Renewal.SaveAndExpireAt }
+        && slot.Recognize(service.Recognizer) is { Framework.Renewal: RenewalStyle.SaveAndExpireAt }
             ? ExpiryRole.CheckedByFramework
         : FrameworkLookup.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
         : ExpiryRole.Plain;

@@ -1,12 +1,12 @@
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions;
 
 /// <summary>Counts and lists a database as a transaction sees it: what the store has, with the changes so far.</summary>
 /// <remarks>The commit does not demand that no other key has come or gone meanwhile.</remarks>
-internal static class TransactionListing
+public static class TransactionListing
 {
     public static async ValueTask<long> CountAsync(this Transaction transaction, int database)
     {

@@ -1,6 +1,6 @@
 using Holdfast.Frameworks;
 using Holdfast.Observing;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 

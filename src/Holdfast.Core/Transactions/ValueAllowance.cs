@@ -20,7 +20,7 @@ internal sealed class ValueAllowance(BufferBudget budget, List<bool> wanted, int
     /// <summary>Whether a wanted value has had no room.</summary>
     public bool HasRefused { get; private set; }
 
-    /// <inheritdoc cref="Sessions.WantsValue"/>
+    /// <inheritdoc cref="Storage.WantsValue"/>
     public bool TryKeep(int index, int length)
     {
         lock (_lock)

@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 
 /// <summary>A key that must not change before a later transaction.</summary>
 /// <param name="key">Its bytes belong to the watch.</param>
-internal sealed class Watch(SessionKey key)
+public sealed class Watch(SessionKey key)
 {
     public SessionKey Key => key;
 

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
 
 /// <summary>The watches of all clients. Thread-safe.</summary>
-internal sealed class Watches
+public sealed class Watches
 {
     private readonly Dictionary<SessionKey, HashSet<Watch>> _byKey = [];
     private volatile bool _hasAny;

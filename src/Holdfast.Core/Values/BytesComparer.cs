@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>Compares byte strings by their content. Clients cannot predict its hash codes, because .NET seeds them at random.</summary>
-internal sealed class BytesComparer : IEqualityComparer<ReadOnlyMemory<byte>>
+public sealed class BytesComparer : IEqualityComparer<ReadOnlyMemory<byte>>
 {
     public static BytesComparer Instance { get; } = new();
 

@@ -1,10 +1,10 @@
 using System.Buffers.Binary;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
 /// <summary>Gathers many items in the packed form, which takes the least memory. It neither sorts them, nor looks for repeated names.</summary>
-internal sealed class CollectionPacker(EntryKind kind)
+public sealed class CollectionPacker(EntryKind kind)
 {
     private readonly List<ReadOnlyMemory<byte>> _chunks = [];
 

@@ -2,7 +2,7 @@ namespace Holdfast.Values;
 
 /// <summary>A hash, set, list or sorted set that is whole in memory.</summary>
 /// <param name="stored">Empty for a new collection.</param>
-internal abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : PackedValue, ICollectionValue
+public abstract class CollectionValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : PackedValue, ICollectionValue
 {
     /// <summary>Empty after an edit.</summary>
     private ReadOnlyMemory<byte> _encoded = stored;

@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>How several sets or sorted sets become one.</summary>
-internal enum Combination
+public enum Combination
 {
     Union,
     Intersection,

@@ -9,7 +9,7 @@ namespace Holdfast.Values;
 /// which a client sends them, <c>$6 absexp $2 -1 …</c>, with a line end after each part. So HTTP can serve a session of ASP.NET Core, and
 /// Kask's table can hold one.
 /// </summary>
-internal static class DistributedCacheText
+public static class DistributedCacheText
 {
     public const int Fields = 3;
 

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Values;
 /// once. Use it from one thread at a time.
 /// </summary>
 /// <remarks>Bytes that a value was given must not change, and bytes that it has returned never do.</remarks>
-internal abstract class EntryValue
+public abstract class EntryValue
 {
     /// <summary>Marks the cursor of a value that is edited in place. A scan starts again when its collection has changed its form.</summary>
     protected const long ForeignCursorBit = 1L << 52;

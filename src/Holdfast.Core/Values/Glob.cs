@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>The patterns of KEYS and SCAN: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a]</c>, and a backslash before a byte that is meant as it is.</summary>
-internal static class Glob
+public static class Glob
 {
     /// <summary>Takes at most the product of both lengths in steps, because only the last star is ever tried again.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)

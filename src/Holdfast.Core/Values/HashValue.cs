@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Pair = (System.ReadOnlyMemory<byte> Field, System.ReadOnlyMemory<byte> Value);
 
 namespace Holdfast.Values;
@@ -6,7 +6,7 @@ namespace Holdfast.Values;
 /// <summary>Fields with values, in the order in which they were added.</summary>
 /// <remarks>It is stored as <see cref="PackedItems"/>. An entry of .NET's distributed cache is stored as a <see cref="DistributedCacheText"/>.</remarks>
 /// <param name="stored">Empty for a new hash.</param>
-internal sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IHashValue
+public sealed class HashValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IHashValue
 {
     public const string Name = "hash";
 

@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-internal interface IHashValue : INamedItems<HashValue>
+public interface IHashValue : INamedItems<HashValue>
 {
     /// <inheritdoc cref="HashValue.SetAll"/>
     ValueTask<int> SetAsync(IReadOnlyList<ReadOnlyMemory<byte>> items);

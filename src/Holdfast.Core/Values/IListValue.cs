@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-internal interface IListValue : ICollectionValue
+public interface IListValue : ICollectionValue
 {
     /// <summary>The result is valid until the next edit.</summary>
     ValueTask<IEnumerable<ReadOnlyMemory<byte>>> ReadAsync(Ranks ranks);

@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>Counts the memory that a value takes beside its stored bytes.</summary>
-internal interface IMemoryMeter
+public interface IMemoryMeter
 {
     /// <summary>Counts nothing. For work that no client can repeat at will.</summary>
     static IMemoryMeter None { get; } = new Unmetered();

@@ -2,7 +2,7 @@ namespace Holdfast.Values;
 
 /// <summary>A collection whose items have names. Commands read a part of it, which is whole in memory. Do not edit a part.</summary>
 /// <typeparam name="TPart">The packed form. The defaults are for that form, which is its own part.</typeparam>
-internal interface INamedItems<TPart> : ICollectionValue
+public interface INamedItems<TPart> : ICollectionValue
     where TPart : CollectionValue
 {
     /// <summary>Returns a part with at least those of the named items that exist.</summary>

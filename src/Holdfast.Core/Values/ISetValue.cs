@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-internal interface ISetValue : INamedItems<SetValue>
+public interface ISetValue : INamedItems<SetValue>
 {
     /// <summary>Returns the number of new members.</summary>
     ValueTask<int> AddAsync(IEnumerable<ReadOnlyMemory<byte>> members);

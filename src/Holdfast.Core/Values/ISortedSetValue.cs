@@ -1,6 +1,6 @@
 namespace Holdfast.Values;
 
-internal interface ISortedSetValue : INamedItems<SortedSetValue>
+public interface ISortedSetValue : INamedItems<SortedSetValue>
 {
     ValueTask<int?> FindRankAsync(ReadOnlyMemory<byte> member);
 

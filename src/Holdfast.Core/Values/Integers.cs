@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Values;
 
 /// <summary>Whole numbers as text. Each has one spelling, as in Redis: no plus sign, no space, no zero in front.</summary>
-internal static class Integers
+public static class Integers
 {
     /// <summary>Returns null for anything else, and for a number beyond 64 bits.</summary>
     public static long? Parse(ReadOnlySpan<byte> text)

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Holdfast.Values;
 
 /// <summary>Writes the stored form of <see cref="PackedItems"/>.</summary>
-internal ref struct ItemPacker
+public ref struct ItemPacker
 {
     private Span<byte> _rest;
 

@@ -1,11 +1,11 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
 /// <summary>Elements in an order. It is stored as <see cref="PackedItems"/>.</summary>
 /// <remarks>As in Redis, an edit costs as much as its distance from the side at which it starts.</remarks>
 /// <param name="stored">Empty for a new list.</param>
-internal sealed class ListValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IListValue
+public sealed class ListValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), IListValue
 {
     private readonly PackedItems _items = new(stored, meter);
     private readonly IMemoryMeter _meter = meter;

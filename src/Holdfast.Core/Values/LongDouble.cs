@@ -10,7 +10,7 @@ namespace Holdfast.Values;
 /// .NET's <c>double</c>, 10.5 + 0.1 would be stored as 10.59999999999999964.
 /// </summary>
 /// <param name="Mantissa">The value is this times two to the power of the exponent.</param>
-internal readonly partial record struct LongDouble(BigInteger Mantissa, int Exponent, bool IsInfinite = false)
+public readonly partial record struct LongDouble(BigInteger Mantissa, int Exponent, bool IsInfinite = false)
 {
     private const int Bits = 64;
     private const int BitsOfLargest = 16_384;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Holdfast.Values;
 
 /// <summary>Reads and writes numbers as C does, because Lua and the sorted sets of Redis leave that to C.</summary>
-internal static class Numbers
+public static class Numbers
 {
     private const string Blanks = " \t\n\v\f\r";
 

@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>Reads the operands of a <see cref="Combination"/>. A small set against a large one costs only as much as the small one.</summary>
-internal static class Operands
+public static class Operands
 {
     /// <summary>About what a member of the result takes while it is built, and then stored or sent.</summary>
     private const int ResultBytesPerMember = 128;

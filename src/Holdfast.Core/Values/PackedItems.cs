@@ -9,7 +9,7 @@ namespace Holdfast.Values;
 /// </summary>
 /// <remarks>A collection refers to each item, stored or added, by a handle of four bytes. So unpacking it at most doubles its memory.</remarks>
 /// <param name="stored">Empty for no items.</param>
-internal sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
+public sealed class PackedItems(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
 {
     /// <summary>No item has this handle. That of a stored item is its offset, and that of an added one is below 0.</summary>
     public const int NoHandle = 0;

@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>A value that is whole in memory.</summary>
-internal abstract class PackedValue : EntryValue
+public abstract class PackedValue : EntryValue
 {
     /// <summary>The bytes to store.</summary>
     public abstract ReadOnlyMemory<byte> Encode();

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Holdfast.Values;
 
 /// <summary>Neighbours in a list or a sorted set. The first item has the rank 0.</summary>
-internal readonly record struct Ranks(int Start, int Count)
+public readonly record struct Ranks(int Start, int Count)
 {
     /// <summary>From one index to another, as far as a collection has them. An index below 0 counts from the end.</summary>
     public static Ranks Between(long first, long last, ICollectionValue collection)

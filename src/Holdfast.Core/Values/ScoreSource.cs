@@ -3,7 +3,7 @@ namespace Holdfast.Values;
 /// <summary>An operand of <see cref="SortedSetAlgebra"/>: a sorted set, or a set whose members all have the score 1.</summary>
 /// <param name="ScoreOf">Returns null for what is no member.</param>
 /// <param name="Weight">The factor for its scores.</param>
-internal readonly record struct ScoreSource(
+public readonly record struct ScoreSource(
     int Count,
     IEnumerable<ScoredMember> Members,
     Func<ReadOnlyMemory<byte>, double?> ScoreOf,

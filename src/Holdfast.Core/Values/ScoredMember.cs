@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>A member of a sorted set. Its score is never NaN.</summary>
-internal readonly record struct ScoredMember(ReadOnlyMemory<byte> Member, double Score)
+public readonly record struct ScoredMember(ReadOnlyMemory<byte> Member, double Score)
 {
     /// <summary>By score, and members with the same score by their bytes.</summary>
     public static int Compare(ScoredMember one, ScoredMember other) =>

@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Values;
 
 /// <summary>The scores of sorted sets as text. Redis leaves that to C's <c>strtod</c> and <c>%.17g</c>.</summary>
-internal static class Scores
+public static class Scores
 {
     private const int Digits = 17;
 

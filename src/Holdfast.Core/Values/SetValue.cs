@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
 /// <summary>Different members. It is stored as <see cref="PackedItems"/>.</summary>
 /// <param name="stored">Empty for a new set.</param>
-internal sealed class SetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), ISetValue
+public sealed class SetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter) : CollectionValue(stored, meter), ISetValue
 {
     private readonly NamedRows _rows = new(width: 1, stored, meter);
 

@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>An end of a list or a sorted set. The first element is at the left one.</summary>
-internal enum Side
+public enum Side
 {
     Left,
     Right,

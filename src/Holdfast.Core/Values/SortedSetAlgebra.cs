@@ -1,7 +1,7 @@
 namespace Holdfast.Values;
 
 /// <summary>How the scores that a member has in several sets become one.</summary>
-internal enum Aggregate
+public enum Aggregate
 {
     Sum,
     Min,
@@ -10,7 +10,7 @@ internal enum Aggregate
 
 /// <summary>Unites, intersects and subtracts sorted sets. A result has each member once, in no order.</summary>
 /// <param name="sources">At least one.</param>
-internal sealed class SortedSetAlgebra(ScoreSource[] sources, Aggregate aggregate, IMemoryMeter meter)
+public sealed class SortedSetAlgebra(ScoreSource[] sources, Aggregate aggregate, IMemoryMeter meter)
 {
     /// <summary>A member's place in a dictionary, which doubles when it grows.</summary>
     private const int UnitedMemberBytes = 72;

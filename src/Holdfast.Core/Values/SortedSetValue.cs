@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
@@ -9,7 +9,7 @@ namespace Holdfast.Values;
 /// member.
 /// </remarks>
 /// <param name="stored">Empty for a new sorted set.</param>
-internal sealed class SortedSetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
+public sealed class SortedSetValue(ReadOnlyMemory<byte> stored, IMemoryMeter meter)
     : CollectionValue(stored, meter),
         ISortedSetValue
 {

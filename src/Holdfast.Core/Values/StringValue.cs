@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values;
 
 /// <summary>A string of Redis: any bytes. One in the form of <see cref="DistributedCacheText"/> is also a hash.</summary>
-internal sealed class StringValue(ReadOnlyMemory<byte> bytes, IMemoryMeter meter) : PackedValue
+public sealed class StringValue(ReadOnlyMemory<byte> bytes, IMemoryMeter meter) : PackedValue
 {
     private ReadOnlyMemory<byte> _bytes = bytes;
 

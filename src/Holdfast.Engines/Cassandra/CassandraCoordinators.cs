@@ -1,7 +1,5 @@
-using Holdfast.Cassandra;
-using Holdfast.Configuration;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Features;
 
 namespace Holdfast.Engines.Cassandra;

@@ -3,19 +3,18 @@ using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Holdfast.Cassandra;
-using Holdfast.Configuration;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Sessions in a Cassandra cluster. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time) : IEngine, IHosts
+public sealed class CassandraEngine(CassandraSettings settings, TimeProvider time) : IEngine, IHosts
 {
-    private readonly CassandraOptions _cassandra = options.Cassandra ?? new();
+    private readonly CassandraOptions _cassandra = settings.Cassandra;
     private CassandraSessionStore? _store;
     private DrainedHost? _drained;
     private SeparationWatch? _separations;
@@ -45,7 +44,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     private Capabilities Configured =>
         new() { WhyUnsupported = (key, need) => CassandraLimits.WhyUnsupported(key, need, IsInKasksTable) };
 
-    private CassandraSchema Schema => new(options, _cassandra, time);
+    private CassandraSchema Schema => new(settings, time);
 
     private CassandraSessionStore Store => _store ?? throw new InvalidOperationException("The store is not open.");
 
@@ -56,13 +55,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
     {
         try
         {
-            _store = new CassandraSessionStore(
-                CassandraSettings.Sessions(options, _cassandra),
-                CassandraSettings.Cluster(options, _cassandra),
-                time,
-                loggers,
-                meters
-            );
+            _store = new CassandraSessionStore(settings.Store(), settings.Cluster(), time, loggers, meters);
             _drained = new(_store, time);
             _separations = _store.WatchSeparations();
             _expiries = ReadExpiries();
@@ -109,9 +102,9 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
 
     public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => Store.EntriesThroughEach();
 
-    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    public IEnumerable<string> CheckFiles(SettingPlaces places)
     {
-        if (CassandraSettings.Cluster(options, _cassandra).Tls is not { } tls)
+        if (settings.Cluster().Tls is not { } tls)
         {
             return [];
         }
@@ -122,7 +115,7 @@ internal sealed class CassandraEngine(HoldfastOptions options, TimeProvider time
             new("cassandra.tls.cert", tls.CertificatePath),
             new("cassandra.tls.key", tls.KeyPath),
         ];
-        return FileGroup.Check(configuration, files, tls.CheckFiles);
+        return FileGroup.Check(places, files, tls.CheckFiles);
     }
 
     private void ReloadCertificates()

@@ -1,33 +1,37 @@
-using Holdfast.Cassandra;
-using Holdfast.Cassandra.Atomic;
-using Holdfast.Configuration;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Atomic;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Engines.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Kask's keyspace and table, and the tables for atomic keys.</summary>
-internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions cassandra, TimeProvider time) : ISchema
+public sealed class CassandraSchema(CassandraSettings settings, TimeProvider time) : ISchema
 {
     private static readonly TimeSpan s_reachMin = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_applyMax = TimeSpan.FromMinutes(2);
 
+    private CassandraOptions Cassandra => settings.Cassandra;
+
     /// <summary>Connecting, the login and reading the topology may each take the time to connect.</summary>
-    private TimeSpan ReachTimeout => cassandra.ConnectTimeout * 3 > s_reachMin ? cassandra.ConnectTimeout * 3 : s_reachMin;
+    private TimeSpan ReachTimeout => Cassandra.ConnectTimeout * 3 > s_reachMin ? Cassandra.ConnectTimeout * 3 : s_reachMin;
 
     /// <summary>The limit for Redis clients is <c>limits.max_ttl</c> only if the operator has set that.</summary>
     private int GraceSeconds =>
-        DeleteGrace.SecondsFor(options.Service.DefaultTtl, options.Redis.DefaultTtl ?? default, options.Redis.MaxTtl);
+        DeleteGrace.SecondsFor(
+            settings.Sessions.Service.DefaultTtl,
+            settings.Sessions.Redis.DefaultTtl ?? default,
+            settings.Sessions.Redis.MaxTtl
+        );
 
     public IReadOnlyList<string> Statements(IReadOnlyList<KeyValuePair<string, int>> replicas) =>
         [
             SchemaText.Keyspace(
-                cassandra.Keyspace,
-                replicas.Count > 0 ? replicas : [new(cassandra.LocalDataCenter ?? "datacenter1", 3)]
+                Cassandra.Keyspace,
+                replicas.Count > 0 ? replicas : [new(Cassandra.LocalDataCenter ?? "datacenter1", 3)]
             ),
-            SchemaText.Table(cassandra.Keyspace, cassandra.Table, GraceSeconds),
-            .. SchemaText.AtomicTables(cassandra.Keyspace, cassandra.Table),
+            SchemaText.Table(Cassandra.Keyspace, Cassandra.Table, GraceSeconds),
+            .. SchemaText.AtomicTables(Cassandra.Keyspace, Cassandra.Table),
         ];
 
     public async Task<SchemaAnswer> ApplyAsync(
@@ -35,13 +39,7 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
         CancellationToken cancellationToken
     )
     {
-        await using CqlCluster cluster = new(
-            CassandraSettings.Cluster(options, cassandra),
-            [],
-            time,
-            NullLoggerFactory.Instance,
-            null
-        );
+        await using CqlCluster cluster = new(settings.Cluster(), [], time, NullLoggerFactory.Instance, null);
         cluster.Start();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var patience = ReachTimeout;
@@ -78,15 +76,15 @@ internal sealed class CassandraSchema(HoldfastOptions options, CassandraOptions 
             result.HostsBehind.Count == 0
                 ? "and every node agrees on the schema"
                 : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
-        return new(true, $"{cassandra.Keyspace}.{cassandra.Table} is there, {agreement}");
+        return new(true, $"{Cassandra.Keyspace}.{Cassandra.Table} is there, {agreement}");
     }
 
     public async Task<SchemaAnswer> DowngradeAsync(bool deletesLive, CancellationToken cancellationToken)
     {
-        SortedSetRemoval removal = new(CassandraSettings.Sessions(options, cassandra), time);
-        var client = CassandraSettings.Cluster(options, cassandra) with
+        SortedSetRemoval removal = new(settings.Store(), time);
+        var client = settings.Cluster() with
         {
-            Keyspace = cassandra.Keyspace,
+            Keyspace = Cassandra.Keyspace,
             Probe = removal.Probe,
             Deadline = ReachTimeout, // no user waits for these requests
         };

@@ -1,64 +1,71 @@
-using Holdfast.Cassandra;
-using Holdfast.Configuration;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Transport;
+using Holdfast.Engines.Features;
+using Holdfast.Options;
 using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra;
 
 /// <summary>Turns the settings into the options of the store and of its client.</summary>
-internal static class CassandraSettings
+public sealed record CassandraSettings(CassandraOptions Cassandra, SessionServiceOptions Sessions)
 {
     private static readonly TimeSpan s_timeToReply = TimeSpan.FromMilliseconds(200);
 
-    public static CassandraStoreOptions Sessions(HoldfastOptions options, CassandraOptions cassandra) =>
+    public TimeSpan RenewalSlack { get; init; }
+
+    public HealthMode HealthMode { get; init; }
+
+    /// <summary>Reads the current password; null unless it comes from a file.</summary>
+    public Func<string>? ReadPassword { get; init; }
+
+    public CassandraStoreOptions Store() =>
         new()
         {
-            Keyspace = cassandra.Keyspace,
-            Table = cassandra.Table,
-            GetConsistency = cassandra.GetConsistency,
-            SetConsistency = cassandra.SetConsistency,
-            DeleteConsistency = cassandra.DeleteConsistency,
-            DeleteFallback = cassandra.DeleteFallback,
-            AtomicKeys = new(cassandra.AtomicKeys, Glob.Matches),
-            MaxTtl = options.Limits.MaxTtl,
-            DefaultTtl = options.Service.DefaultTtl,
-            FinalLogout = options.FinalLogout.Time,
-            RenewalSlack = options.Storage.Postgres.RenewalSlack, // sessions.renewal_slack, which both engines use
-            DeadlineAsked = cassandra.QueryTimeout,
+            Keyspace = Cassandra.Keyspace,
+            Table = Cassandra.Table,
+            GetConsistency = Cassandra.GetConsistency,
+            SetConsistency = Cassandra.SetConsistency,
+            DeleteConsistency = Cassandra.DeleteConsistency,
+            DeleteFallback = Cassandra.DeleteFallback,
+            AtomicKeys = new(Cassandra.AtomicKeys, Glob.Matches),
+            MaxTtl = Sessions.Limits.MaxTtl,
+            DefaultTtl = Sessions.Service.DefaultTtl,
+            FinalLogout = Sessions.FinalLogout.Time,
+            RenewalSlack = RenewalSlack,
+            DeadlineAsked = Cassandra.QueryTimeout,
         };
 
-    public static CqlClusterOptions Cluster(HoldfastOptions options, CassandraOptions cassandra)
+    public CqlClusterOptions Cluster()
     {
-        var longest = options.Limits.ClientTimeout - s_timeToReply;
+        var longest = Sessions.Limits.ClientTimeout - s_timeToReply;
         CqlClusterOptions cluster = new()
         {
-            ContactPoints = cassandra.Hosts,
-            Port = cassandra.Port,
-            LocalDataCenter = cassandra.LocalDataCenter,
-            Keyspace = cassandra.Keyspace,
-            Username = cassandra.Username,
-            Password = cassandra.Password,
-            PasswordProvider = options.ReaderOf("cassandra.authentication.password"),
-            Tls = cassandra.TlsCaPath is null
+            ContactPoints = Cassandra.Hosts,
+            Port = Cassandra.Port,
+            LocalDataCenter = Cassandra.LocalDataCenter,
+            Keyspace = Cassandra.Keyspace,
+            Username = Cassandra.Username,
+            Password = Cassandra.Password,
+            PasswordProvider = ReadPassword,
+            Tls = Cassandra.TlsCaPath is null
                 ? null
                 : new CqlTlsOptions
                 {
-                    CertificateAuthorityPath = cassandra.TlsCaPath,
-                    CertificatePath = cassandra.TlsCertificatePath,
-                    KeyPath = cassandra.TlsKeyPath,
-                    CheckHostName = cassandra.TlsCheckHostName,
-                    ServerName = cassandra.TlsServerName,
+                    CertificateAuthorityPath = Cassandra.TlsCaPath,
+                    CertificatePath = Cassandra.TlsCertificatePath,
+                    KeyPath = Cassandra.TlsKeyPath,
+                    CheckHostName = Cassandra.TlsCheckHostName,
+                    ServerName = Cassandra.TlsServerName,
                 },
-            ConnectTimeout = cassandra.ConnectTimeout,
+            ConnectTimeout = Cassandra.ConnectTimeout,
 
             // Kask's default of 12 s is longer than clients wait, so that setting can only shorten the deadline.
-            Deadline = cassandra.QueryTimeout < longest ? cassandra.QueryTimeout : longest,
-            Health = new HealthOptions { Observe = options.HealthMode == HealthMode.Observe },
-            RemoteFallback = cassandra.RemoteFallback,
+            Deadline = Cassandra.QueryTimeout < longest ? Cassandra.QueryTimeout : longest,
+            Health = new HealthOptions { Observe = HealthMode == HealthMode.Observe },
+            RemoteFallback = Cassandra.RemoteFallback,
             Instance = $"{Environment.MachineName}:{Environment.ProcessId}",
         };
-        return cassandra.Protection ? cluster : cluster.Unprotected;
+        return Cassandra.Protection ? cluster : cluster.Unprotected;
     }
 }

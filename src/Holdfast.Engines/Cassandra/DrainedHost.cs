@@ -1,7 +1,6 @@
 using System.Text;
-using Holdfast.Cassandra;
-using Holdfast.Cql.Health;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra.Cql.Health;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Cassandra;
 

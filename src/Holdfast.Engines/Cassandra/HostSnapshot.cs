@@ -1,4 +1,4 @@
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Health;
 
 namespace Holdfast.Engines.Cassandra;
 

@@ -2,11 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Cassandra;
 
@@ -80,7 +79,10 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time) 
             return new(StopVerdict.No, $"the cleared host is {StopCheck.Name(open.Host)}.");
         }
 
-        var deleted = read.Status == StoreStatus.Ok ? await store.DeleteAsync(Key, cancellationToken) : WriteResult.Ok;
+        var deleted =
+            read.Status == StoreStatus.Ok
+                ? await store.KasksTable.CommitOneAsync(new Change(ChangeKind.Delete, Key), cancellationToken)
+                : WriteResult.Ok;
         return read.Status is not (StoreStatus.Ok or StoreStatus.NotFound)
                 ? new(StopVerdict.Unknown, $"the storage does not answer ({read.Reason}).")
             : deleted.Status != StoreStatus.Ok ? new(StopVerdict.Unknown, $"the clearance cannot be removed ({deleted.Reason}).")

@@ -1,4 +1,4 @@
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 
 namespace Holdfast.Engines.Cassandra;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Features;
 
 namespace Holdfast.Engines.Cassandra;

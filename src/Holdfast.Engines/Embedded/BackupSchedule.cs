@@ -1,5 +1,3 @@
-using Holdfast.Configuration;
-
 namespace Holdfast.Engines.Embedded;
 
 /// <summary>When the next backup is due, and which old ones go. The time of a backup is when it began.</summary>

@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
+using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Engines.Features;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Engines.Embedded;
@@ -41,7 +40,7 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
 
     public async Task<DateTimeOffset?> ReadLastAsync(CancellationToken cancellationToken)
     {
-        using var value = (await store.GetAsync(RecordFamilies.LastBackup.Key, cancellationToken)).Value;
+        using var value = (await store.ReadAsync(RecordFamilies.LastBackup.Key, cancellationToken)).Entry?.Value;
         var text = value is null ? null : Encoding.UTF8.GetString(value.Copy());
         DateTimeOffset? noted = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var backup) ? backup : null;
         return noted is null || store.RestoredBackupTime > noted ? store.RestoredBackupTime : noted;

@@ -1,20 +1,19 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.InteropServices;
-using Holdfast.Configuration;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
-using Holdfast.Embedded.Files;
-using Holdfast.Embedded.Logouts;
+using Holdfast.Engines.Embedded.Backup;
+using Holdfast.Engines.Embedded.Files;
+using Holdfast.Engines.Embedded.Logouts;
 using Holdfast.Engines.Features;
 using Holdfast.Operations;
-using Holdfast.Sessions;
-using Holdfast.Systems;
+using Holdfast.Options;
+using Holdfast.Storage;
+using Holdfast.Storage.Systems;
 using Holdfast.Threading;
 
 namespace Holdfast.Engines.Embedded;
 
 /// <summary>Sessions on the disk of this machine.</summary>
-internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listingKeyFile, TimeProvider time)
+public sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listingKeyFile, TimeProvider time)
     : IEngine,
         IBackup,
         IRestore
@@ -42,7 +41,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             Backup = this,
             Restore = this,
             Repair = new EmbeddedRepair(options.Path, time),
-            DataFolder = new DataFolder(options.Path),
+            DataFolder = new EmbeddedFolder(options.Path),
             CheckFiles = CheckFiles,
             PrepareToStop = drain => _store?.PrepareToStop(drain),
         };
@@ -134,7 +133,7 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
             status = status with { Warnings = [.. status.Warnings, new(problem, LosesWrites: false)] };
         }
 
-        if (new DataFolder(options.Path).OwnSecret is { } secret && OwnSecret.IsReadable(options.Path))
+        if (new EmbeddedFolder(options.Path).OwnSecret is { } secret && OwnSecret.IsReadable(options.Path))
         {
             var text = ListingSecret.DescribeOwn(secret, isReplaced: listingKeyFile is not null);
             status = status with { Warnings = [.. status.Warnings, new(text, LosesWrites: false)] };
@@ -172,22 +171,22 @@ internal sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listi
         }
     }
 
-    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    public IEnumerable<string> CheckFiles(SettingPlaces places)
     {
         const string Setting = "storage.embedded.path";
         List<string> errors = File.Exists(options.Path)
-            ? [$"{configuration.SourceOf(Setting).Place}: {Setting}: this is a file: name a folder"]
+            ? [$"{places.PlaceOf(Setting)}: {Setting}: this is a file: name a folder"]
             : [];
         if (FindScheduleProblem() is { } problem)
         {
-            errors.Add($"{configuration.SourceOf("backup.path").Place}: backup.path: {problem}");
+            errors.Add($"{places.PlaceOf("backup.path")}: backup.path: {problem}");
         }
 
         return
         [
             .. errors,
-            .. ListingSecret.Check(configuration, options.Path),
-            .. StorageSecret.Check(configuration, options.Path),
+            .. ListingSecret.Check(places, listingKeyFile, PreviousListingKeyFile, options.Path),
+            .. StorageSecret.Check(places, SecretPath, options.Path),
         ];
     }
 

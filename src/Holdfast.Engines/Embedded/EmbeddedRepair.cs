@@ -1,8 +1,7 @@
-using Holdfast.Embedded;
-using Holdfast.Embedded.Files;
-using Holdfast.Embedded.Repair;
+using Holdfast.Engines.Embedded.Files;
+using Holdfast.Engines.Embedded.Repair;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Embedded;
 

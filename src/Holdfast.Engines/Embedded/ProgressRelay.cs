@@ -1,4 +1,3 @@
-using Holdfast.Embedded;
 using Holdfast.Engines.Features;
 
 namespace Holdfast.Engines.Embedded;

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
-using Holdfast.Embedded.Backup;
+using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Operations;
 using Holdfast.Telemetry;
 

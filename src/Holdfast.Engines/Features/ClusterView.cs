@@ -1,9 +1,7 @@
-using Holdfast.Configuration;
-
 namespace Holdfast.Engines.Features;
 
 /// <summary>The answer of <c>GET /admin/coordinators</c>.</summary>
-internal sealed record ClusterView(
+public sealed record ClusterView(
     string? LocalDataCenter,
     string? DataCenterInUse,
     IReadOnlyList<string> DataCenters,

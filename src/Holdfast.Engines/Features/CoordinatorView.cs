@@ -1,7 +1,7 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>One coordinator: the state, the reason and evidence for the last change, and the current traffic.</summary>
-internal sealed record CoordinatorView(
+public sealed record CoordinatorView(
     string Host,
     string Address,
     string DataCenter,

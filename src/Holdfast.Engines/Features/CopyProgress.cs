@@ -1,4 +1,4 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>How far a backup or a restore is.</summary>
-internal sealed record CopyProgress(long BytesDone, long BytesTotal);
+public sealed record CopyProgress(long BytesDone, long BytesTotal);

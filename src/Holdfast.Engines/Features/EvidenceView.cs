@@ -1,11 +1,4 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>The failures that led to the last change of a coordinator's state.</summary>
-internal sealed record EvidenceView(
-    string Level,
-    int Required,
-    int Alive,
-    string? ContradictedBy,
-    int Count,
-    double WithinSeconds
-);
+public sealed record EvidenceView(string Level, int Required, int Alive, string? ContradictedBy, int Count, double WithinSeconds);

@@ -3,7 +3,7 @@ using Holdfast.Operations;
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine copies its open store to a folder while it serves: <c>holdfast backup</c> and <c>backup.path</c>.</summary>
-internal interface IBackup
+public interface IBackup
 {
     /// <summary>Makes the scheduled backups until the token is cancelled; null without a schedule. The store must be open.</summary>
     Func<CancellationToken, Task>? ScheduleLoop { get; }

@@ -1,9 +1,7 @@
-using Holdfast.Configuration;
-
 namespace Holdfast.Engines.Features;
 
 /// <summary>The open store spreads requests over hosts that an operator can steer: <c>holdfast coordinators</c>.</summary>
-internal interface ICoordinators
+public interface ICoordinators
 {
     ClusterView Read();
 

@@ -4,7 +4,7 @@ namespace Holdfast.Engines.Features;
 /// The sessions are in a folder that one server owns. The server notes its Unix socket there, so that <c>--data</c> alone
 /// leads a command to it.
 /// </summary>
-internal interface IDataFolder
+public interface IDataFolder
 {
     /// <summary>The absolute path without links, which is the same for the server and for a command.</summary>
     string Folder { get; }

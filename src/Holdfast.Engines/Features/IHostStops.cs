@@ -1,7 +1,7 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine decides whether a host of its open store may stop: <c>holdfast ok-to-stop</c>.</summary>
-internal interface IHostStops
+public interface IHostStops
 {
     /// <summary>After a yes, no other host gets one until this host is back.</summary>
     Task<StopAnswer> ClearAsync(string host, CancellationToken cancellationToken);

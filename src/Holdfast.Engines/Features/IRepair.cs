@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine saves what can be read of a damaged store: <c>holdfast repair</c>. The store is not open.</summary>
-internal interface IRepair
+public interface IRepair
 {
     /// <summary>Where the store is, for messages.</summary>
     string Target { get; }
@@ -15,8 +15,8 @@ internal interface IRepair
 }
 
 /// <param name="Doubt">Why the repair may undo logouts; null if it undoes none.</param>
-internal sealed record RepairFindings(IReadOnlyList<string> Damage, bool LosesWrites, string? Doubt);
+public sealed record RepairFindings(IReadOnlyList<string> Damage, bool LosesWrites, string? Doubt);
 
 /// <param name="OldFiles">The folder with the damaged files.</param>
 /// <param name="Removed">The number of rescued keys that were removed again, for a logout or for the operator's choice.</param>
-internal sealed record RepairResult(string OldFiles, long Removed);
+public sealed record RepairResult(string OldFiles, long Removed);

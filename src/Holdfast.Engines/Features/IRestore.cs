@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine makes a store from a backup: <c>holdfast restore</c>. The store is not open.</summary>
-internal interface IRestore
+public interface IRestore
 {
     /// <summary>Where the store is made, for messages.</summary>
     string Target { get; }
@@ -15,4 +15,4 @@ internal interface IRestore
 
 /// <param name="OldData">The store's earlier data folder, if the operator has named it.</param>
 /// <param name="UndoesFlushes">True to bring back the keys of the databases that were flushed since the backup.</param>
-internal sealed record RestoreRequest(string Backup, RecoveryChoice Choice, string? OldData, bool UndoesFlushes);
+public sealed record RestoreRequest(string Backup, RecoveryChoice Choice, string? OldData, bool UndoesFlushes);

@@ -1,7 +1,7 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine serves nothing from a storage that was restored with other tools, until an operator has chosen what to do.</summary>
-internal interface IRestoredStorage
+public interface IRestoredStorage
 {
     bool AwaitsChoice { get; }
 

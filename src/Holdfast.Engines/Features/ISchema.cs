@@ -1,7 +1,7 @@
 namespace Holdfast.Engines.Features;
 
 /// <summary>The engine needs tables that an operator creates: <c>holdfast schema</c>. The store is not open.</summary>
-internal interface ISchema
+public interface ISchema
 {
     /// <summary>Whether the statements depend on the copies in each data centre.</summary>
     bool HasDataCenters => true;

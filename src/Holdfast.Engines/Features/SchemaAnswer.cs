@@ -1,4 +1,4 @@
 namespace Holdfast.Engines.Features;
 
 /// <param name="Text">For the operator: what is there now, or what went wrong.</param>
-internal sealed record SchemaAnswer(bool IsReady, string Text);
+public sealed record SchemaAnswer(bool IsReady, string Text);

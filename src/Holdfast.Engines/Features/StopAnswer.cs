@@ -1,7 +1,7 @@
 namespace Holdfast.Engines.Features;
 
 /// <param name="Reason">One sentence for the operator, without the verdict.</param>
-internal sealed record StopAnswer(StopVerdict Verdict, string Reason)
+public sealed record StopAnswer(StopVerdict Verdict, string Reason)
 {
     /// <summary>Problems that an operator should know about, but that do not forbid a restart.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];

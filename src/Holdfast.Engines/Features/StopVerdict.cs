@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Engines.Features;
 
 [JsonConverter(typeof(JsonStringEnumConverter<StopVerdict>))]
-internal enum StopVerdict
+public enum StopVerdict
 {
     [JsonStringEnumMemberName("yes")]
     Yes,

@@ -1,19 +1,18 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
-using Holdfast.Configuration;
 using Holdfast.Engines.Features;
+using Holdfast.Engines.Postgres.Connecting;
 using Holdfast.Engines.Postgres.Failover;
 using Holdfast.Health;
-using Holdfast.Postgres;
-using Holdfast.Postgres.Connecting;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 using Holdfast.Threading;
 
 namespace Holdfast.Engines.Postgres;
 
 /// <summary>Sessions in PostgreSQL. Its larger features are the other classes of this folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "CloseAsync disposes the store.")]
-internal sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
+public sealed class PostgresEngine(PostgresStoreOptions options, string? listingKeyFile, TimeProvider time)
     : IEngine,
         IHosts,
         IRestoredStorage
@@ -139,16 +138,16 @@ internal sealed class PostgresEngine(PostgresStoreOptions options, string? listi
     /// <summary>Only the primary serves, and which host that is changes.</summary>
     public IReadOnlyList<(string Address, IEntryStore Entries)> ThroughEach() => [("primary", Store)];
 
-    public IEnumerable<string> CheckFiles(LoadedConfiguration configuration)
+    public IEnumerable<string> CheckFiles(SettingPlaces places)
     {
         var named = options.Url is null ? [] : Destination.Parse(options.Url, variable: _ => null).Files;
         return
         [
-            .. ListingSecret.Check(configuration, dataFolder: null),
-            .. StorageSecret.Check(configuration, dataFolder: null),
+            .. ListingSecret.Check(places, listingKeyFile, PreviousListingKeyFile, dataFolder: null),
+            .. StorageSecret.Check(places, SecretPath, dataFolder: null),
             .. named
                 .Where(file => !File.Exists(file))
-                .Select(file => $"{configuration.SourceOf("postgres.url").Place}: postgres.url: there is no file {file}"),
+                .Select(file => $"{places.PlaceOf("postgres.url")}: postgres.url: there is no file {file}"),
         ];
     }
 

@@ -1,7 +1,6 @@
 using Holdfast.Engines.Features;
-using Holdfast.Postgres;
-using Holdfast.Postgres.Connecting;
-using Holdfast.Postgres.Tables;
+using Holdfast.Engines.Postgres.Connecting;
+using Holdfast.Engines.Postgres.Tables;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Engines.Postgres;

@@ -1,5 +1,5 @@
-using Holdfast.Postgres.Hosts;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres.Hosts;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Postgres;
 

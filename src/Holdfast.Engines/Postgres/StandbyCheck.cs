@@ -1,5 +1,5 @@
 using Holdfast.Engines.Features;
-using Holdfast.Postgres.Hosts;
+using Holdfast.Engines.Postgres.Hosts;
 
 namespace Holdfast.Engines.Postgres;
 

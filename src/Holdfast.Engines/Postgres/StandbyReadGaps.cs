@@ -1,4 +1,4 @@
-using Holdfast.Postgres.Hosts;
+using Holdfast.Engines.Postgres.Hosts;
 
 namespace Holdfast.Engines.Postgres;
 

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using Holdfast.Engines.Features;
-using Holdfast.Postgres;
-using Holdfast.Postgres.Hosts;
+using Holdfast.Engines.Postgres.Hosts;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Engines.Postgres;
 

@@ -1,12 +1,12 @@
 using Holdfast.Health;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Records;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>The evidence about one instance, and the rule that turns it into a state. It does no I/O.</summary>
 /// <remarks>A failure counts against the instance only if another one could serve.</remarks>
-internal sealed class InstanceHealth
+public sealed class InstanceHealth
 {
     /// <summary>A quarter of a second, and the tick by which the time of a probe is uncertain.</summary>
     private static readonly TimeSpan s_overdue = TimeSpan.FromMilliseconds(300);
@@ -106,14 +106,14 @@ internal sealed class InstanceHealth
 
         if (
             Membership
-            is { Verdict: Verdict.OtherStorage or Verdict.Copy }
+            is { Verdict: StorageMatch.OtherStorage or StorageMatch.Copy }
                 or { Login: LoginVerdict.TooOpen or LoginVerdict.Exposed }
         )
         {
             return InstanceState.Refused;
         }
 
-        if (Membership is { Verdict: Verdict.Pending } or { Login: LoginVerdict.Pending })
+        if (Membership is { Verdict: StorageMatch.Pending } or { Login: LoginVerdict.Pending })
         {
             return InstanceState.Unconfirmed;
         }

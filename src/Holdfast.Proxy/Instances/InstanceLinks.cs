@@ -4,7 +4,7 @@ using Holdfast.Proxy.Links;
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>The connection pool of one instance: it opens links, lends them to clients, and keeps the idle ones. Thread-safe.</summary>
-internal sealed class InstanceLinks(Instance instance, INetwork network, BufferBudget budget, TimeProvider time)
+public sealed class InstanceLinks(ProxiedInstance instance, INetwork network, BufferBudget budget, TimeProvider time)
 {
     private const int MaxIdleLinks = 256;
     private const int MaxSpareLinks = 32;

@@ -5,7 +5,7 @@ using Holdfast.Proxy.Links;
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Turns the names of <c>proxy.to</c> into addresses, again and again. A name that cannot be resolved keeps its last ones.</summary>
-internal sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork network, TimeProvider time, ILogger logger)
+public sealed class InstanceNames(IReadOnlyList<DnsEndPoint> names, INetwork network, TimeProvider time, ILogger logger)
 {
     private const int MaxAddresses = 64;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);

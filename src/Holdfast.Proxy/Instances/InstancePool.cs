@@ -1,19 +1,19 @@
 using Holdfast.Limiting;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Links;
 using Holdfast.Records;
-using Holdfast.Resp.Proxying;
 using Holdfast.Threading;
 
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>The instances behind the proxy. It probes each one, keeps its state, and chooses one for a client. Thread-safe.</summary>
-internal sealed class InstancePool(InstanceNames names, INetwork network, Limits limits, TimeProvider time, ILogger logger)
+public sealed class InstancePool(InstanceNames names, INetwork network, Limits limits, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan s_lookupInterval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<Instance, InstanceStatus> _views = [];
-    private volatile Instance[] _all = [];
+    private readonly Dictionary<ProxiedInstance, InstanceStatus> _views = [];
+    private volatile ProxiedInstance[] _all = [];
     private volatile InstanceState _best = InstanceState.Down;
     private volatile bool _needsLogin;
     private long _ejections;
@@ -42,9 +42,9 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     }
 
     /// <summary>Returns the instance in the best state. The one with fewer clients wins a tie. Null if no instance takes commands.</summary>
-    public Instance? Choose(Func<Instance, bool>? isAllowed = null)
+    public ProxiedInstance? Choose(Func<ProxiedInstance, bool>? isAllowed = null)
     {
-        Instance? chosen = null;
+        ProxiedInstance? chosen = null;
         foreach (var one in _all)
         {
             var isBetter = chosen is null || (one.State, one.Links.Clients).CompareTo((chosen.State, chosen.Links.Clients)) < 0;
@@ -55,7 +55,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     }
 
     /// <summary>Adds evidence about an instance, and judges all of them again.</summary>
-    public void Note(Instance instance, Action<InstanceHealth, TimeSpan> note)
+    public void Note(ProxiedInstance instance, Action<InstanceHealth, TimeSpan> note)
     {
         lock (_lock)
         {
@@ -104,7 +104,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
     /// <summary>Follows the names, and keeps a probe running for each address, until the proxy stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        Dictionary<Instance, (CancellationTokenSource Stop, Task Probing)> probes = [];
+        Dictionary<ProxiedInstance, (CancellationTokenSource Stop, Task Probing)> probes = [];
         try
         {
             while (true)
@@ -125,7 +125,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
             await StopProbesAsync([.. probes.Keys]);
         }
 
-        async Task StopProbesAsync(List<Instance> ended)
+        async Task StopProbesAsync(List<ProxiedInstance> ended)
         {
             foreach (var instance in ended)
             {
@@ -138,13 +138,13 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         }
     }
 
-    private async Task ProbeAsync(Instance instance, CancellationToken stopping)
+    private async Task ProbeAsync(ProxiedInstance instance, CancellationToken stopping)
     {
         using Prober prober = new(instance, this, time);
         await prober.RunAsync(stopping);
     }
 
-    private Instance[] Replace(List<InstanceAddress> addresses)
+    private ProxiedInstance[] Replace(List<InstanceAddress> addresses)
     {
         lock (_lock)
         {
@@ -191,7 +191,7 @@ internal sealed class InstancePool(InstanceNames names, INetwork network, Limits
         }
     }
 
-    private void NoteChange(Instance instance)
+    private void NoteChange(ProxiedInstance instance)
     {
         var before = _views.GetValueOrDefault(instance);
         var view = InstanceStatus.Of(instance, time.GetUtcNow());

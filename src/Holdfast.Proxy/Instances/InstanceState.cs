@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>What the proxy thinks of an instance. Commands go to those with the lowest value.</summary>
-internal enum InstanceState
+public enum InstanceState
 {
     Serving,
 
@@ -30,7 +30,7 @@ internal enum InstanceState
     Refused,
 }
 
-internal static class InstanceStates
+public static class InstanceStates
 {
     public static bool CanServe(this InstanceState state) => state <= InstanceState.Ejected;
 

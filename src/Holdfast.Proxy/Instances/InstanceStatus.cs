@@ -1,4 +1,4 @@
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Proxy.Instances;
 /// <param name="Reason">Why it has that state, with the remedy; null while it serves.</param>
 /// <param name="Version">Null before its first answer.</param>
 /// <param name="Warning">The promises that the proxy cannot keep with it; null for none.</param>
-internal sealed record InstanceStatus(
+public sealed record InstanceStatus(
     string Address,
     string State,
     DateTimeOffset Since,
@@ -24,7 +24,7 @@ internal sealed record InstanceStatus(
 
     public int Clients { get; init; }
 
-    public static InstanceStatus Of(Instance instance, DateTimeOffset now)
+    public static InstanceStatus Of(ProxiedInstance instance, DateTimeOffset now)
     {
         var (address, report) = (instance.Address.ToString(), instance.Report);
         string?[] found = instance.State.TakesCommands()
@@ -61,10 +61,10 @@ internal sealed record InstanceStatus(
             InstanceState.Refused when health.Membership.Login == LoginVerdict.Exposed =>
                 "it asks this proxy for no password, and other machines can reach the proxy. Set redis.password on the instance, and keep "
                     + "the proxy's certificate out of its access.file. Or set the proxy's redis.listen_address to 127.0.0.1",
-            InstanceState.Refused when health.Membership.Verdict is not (Verdict.OtherStorage or Verdict.Copy) =>
+            InstanceState.Refused when health.Membership.Verdict is not (StorageMatch.OtherStorage or StorageMatch.Copy) =>
                 "it serves clients without a password or token, and another instance does not. "
                     + "Give all instances the same redis.password and access.file. An instance that is down counts until you remove it from proxy.to",
-            InstanceState.Refused when health.Membership.Verdict == Verdict.Copy =>
+            InstanceState.Refused when health.Membership.Verdict == StorageMatch.Copy =>
                 "it has a copy of the storage, and not that of the other instances. Remove it from proxy.to, or give it their storage",
             InstanceState.Refused =>
                 "it has another storage than the one with the sessions, so it would log all users out. Check its volume and its storage "

@@ -13,10 +13,10 @@ internal static class LoginChoice
     public static void Judge(IReadOnlyList<InstanceHealth> all, TimeSpan now, bool needsPassword)
     {
         var withLogin = all.Where(one =>
-                one is { Report.NeedsLogin: true, Membership.Verdict: not (Verdict.OtherStorage or Verdict.Copy) }
+                one is { Report.NeedsLogin: true, Membership.Verdict: not (StorageMatch.OtherStorage or StorageMatch.Copy) }
             )
             .ToList();
-        var canTakeOver = withLogin.Exists(one => one.Membership.Verdict != Verdict.Pending && one.IsWell(now));
+        var canTakeOver = withLogin.Exists(one => one.Membership.Verdict != StorageMatch.Pending && one.IsWell(now));
         var awaitsAnswers = now < StorageChoice.FirstAnswers && all.Any(one => one is { Report: null, Problem: null });
         foreach (var one in all)
         {

@@ -1,7 +1,7 @@
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Whether an instance protects the sessions as well as the others do.</summary>
-internal enum LoginVerdict
+public enum LoginVerdict
 {
     Pending,
     NeedsLogin,

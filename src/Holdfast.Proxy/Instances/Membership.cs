@@ -1,7 +1,7 @@
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Whether an instance has the storage of the others.</summary>
-internal enum Verdict
+public enum StorageMatch
 {
     Pending,
     Shares,
@@ -15,9 +15,9 @@ internal enum Verdict
 }
 
 /// <summary>What <see cref="StorageChoice"/> and <see cref="LoginChoice"/> remember of one address.</summary>
-internal sealed class Membership
+public sealed class Membership
 {
-    public Verdict Verdict { get; set; }
+    public StorageMatch Verdict { get; set; }
 
     public LoginVerdict Login { get; set; }
 

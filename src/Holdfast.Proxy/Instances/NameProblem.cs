@@ -3,4 +3,4 @@ namespace Holdfast.Proxy.Instances;
 /// <summary>A name in <c>proxy.to</c> whose last lookup has failed.</summary>
 /// <param name="Since">When its lookups began to fail.</param>
 /// <param name="Addresses">Its last addresses, as in <see cref="InstanceStatus.Address"/>.</param>
-internal sealed record NameProblem(string Text, DateTimeOffset Since, IReadOnlyList<string> Addresses);
+public sealed record NameProblem(string Text, DateTimeOffset Since, IReadOnlyList<string> Addresses);

@@ -1,7 +1,7 @@
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Why a probe has got no report.</summary>
-internal enum ProbeFailure
+public enum ProbeFailure
 {
     /// <summary>The instance has closed the probe's link in order.</summary>
     Goodbye,

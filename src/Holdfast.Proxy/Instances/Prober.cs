@@ -1,13 +1,13 @@
 using System.Text.Json;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
 using Holdfast.Threading;
 
 namespace Holdfast.Proxy.Instances;
 
 /// <summary>Keeps asking one instance for its report, on a link of its own.</summary>
-internal sealed class Prober(Instance instance, InstancePool pool, TimeProvider time) : IDisposable
+internal sealed class Prober(ProxiedInstance instance, InstancePool pool, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 

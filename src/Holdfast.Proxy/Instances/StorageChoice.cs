@@ -1,5 +1,5 @@
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Records;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Instances;
 
@@ -39,12 +39,12 @@ internal static class StorageChoice
             known = accepted.Storage;
             foreach (var replaced in all.Where(one => one.Storage?.Id != accepted.Storage!.Id))
             {
-                (replaced.Membership.Verdict, replaced.Membership.AdmittedStorage) = (Verdict.Pending, null);
+                (replaced.Membership.Verdict, replaced.Membership.AdmittedStorage) = (StorageMatch.Pending, null);
             }
         }
 
         Admit(all, known, now);
-        var used = all.Where(one => one is { Membership.Verdict: Verdict.Shares, Problem: null, Storage: not null })
+        var used = all.Where(one => one is { Membership.Verdict: StorageMatch.Shares, Problem: null, Storage: not null })
             .Select(one => one.Storage!)
             .ToList();
         return used.Exists(storage => storage.Id == known?.Id)
@@ -67,12 +67,12 @@ internal static class StorageChoice
             }
 
             var (membership, witnesses) = (one.Membership, FindWitnesses(all, now));
-            if (membership.Verdict == Verdict.Shares && one.IsWell(now) && !witnesses.Contains(one))
+            if (membership.Verdict == StorageMatch.Shares && one.IsWell(now) && !witnesses.Contains(one))
             {
-                (membership.Verdict, membership.Since) = (Verdict.Pending, null);
+                (membership.Verdict, membership.Since) = (StorageMatch.Pending, null);
             }
 
-            if (one.Report is { } report && membership.Verdict != Verdict.Shares)
+            if (one.Report is { } report && membership.Verdict != StorageMatch.Shares)
             {
                 membership.Group = witnesses is [var witness, ..] ? witness.Membership.Group : NextGroup(all);
                 membership.Verdict = Decide(one, report, all, known, witnesses, now);
@@ -84,12 +84,12 @@ internal static class StorageChoice
     /// <summary>The admitted instances that can read. If some were admitted while the others could not, only the oldest group counts.</summary>
     private static List<InstanceHealth> FindWitnesses(IReadOnlyList<InstanceHealth> all, TimeSpan now)
     {
-        var well = all.Where(one => one.Membership.Verdict == Verdict.Shares && one.IsWell(now)).ToList();
+        var well = all.Where(one => one.Membership.Verdict == StorageMatch.Shares && one.IsWell(now)).ToList();
         return well.FindAll(one => well.TrueForAll(other => one.Membership.Group <= other.Membership.Group));
     }
 
     private static int NextGroup(IReadOnlyList<InstanceHealth> all) =>
-        1 + all.Max(one => one.Membership.Verdict == Verdict.Shares ? one.Membership.Group : 0);
+        1 + all.Max(one => one.Membership.Verdict == StorageMatch.Shares ? one.Membership.Group : 0);
 
     /// <summary>An admitted process stays so if its id changes, as when two instances give a new storage its id at the same time.</summary>
     private static void Follow(InstanceHealth instance)
@@ -97,17 +97,17 @@ internal static class StorageChoice
         var (membership, report) = (instance.Membership, instance.Report);
         if (report?.Process != membership.Process)
         {
-            (membership.Process, membership.Verdict, membership.Since) = (report?.Process, Verdict.Pending, null);
+            (membership.Process, membership.Verdict, membership.Since) = (report?.Process, StorageMatch.Pending, null);
         }
 
         if (instance.Storage?.Id is { } storage)
         {
             membership.AdmittedStorage =
-                membership.Verdict == Verdict.Shares || storage == membership.AdmittedStorage ? storage : null;
+                membership.Verdict == StorageMatch.Shares || storage == membership.AdmittedStorage ? storage : null;
         }
     }
 
-    private static Verdict Decide(
+    private static StorageMatch Decide(
         InstanceHealth candidate,
         InstanceReport report,
         IReadOnlyList<InstanceHealth> all,
@@ -121,33 +121,33 @@ internal static class StorageChoice
         {
             // An instance that can read would have found the id of the known storage.
             return !report.CanRead ? membership.Verdict
-                : known is null || report.IsOldRelease ? Verdict.Unchecked
-                : Verdict.OtherStorage;
+                : known is null || report.IsOldRelease ? StorageMatch.Unchecked
+                : StorageMatch.OtherStorage;
         }
 
         var admitted = all.Select(one => one.Membership.AdmittedStorage).OfType<string>().ToList();
         if ((known is not null || admitted.Count > 0) && id != known?.Id && !admitted.Contains(id))
         {
-            return Verdict.OtherStorage;
+            return StorageMatch.OtherStorage;
         }
 
         if (witnesses.Exists(witness => KnowEachOther(witness.Report!, report)))
         {
-            return Verdict.Shares;
+            return StorageMatch.Shares;
         }
 
         var strangers = witnesses.FindAll(witness => Misses(witness.Report!, report) || Misses(report, witness.Report!));
         membership.Since = strangers.Count > 0 ? membership.Since ?? now : null;
         var provenBy = membership.Since + (report.Peers is null ? TimeSpan.Zero : s_listing);
         if (
-            (membership.Verdict == Verdict.Copy && admitted.Count > 0)
+            (membership.Verdict == StorageMatch.Copy && admitted.Count > 0)
             || (candidate.ProvenAt > provenBy && strangers.Exists(witness => witness.ProvenAt > provenBy))
         )
         {
-            return Verdict.Copy;
+            return StorageMatch.Copy;
         }
 
-        return witnesses.Count == 0 && candidate.Problem is null ? Verdict.Shares : Verdict.Pending;
+        return witnesses.Count == 0 && candidate.Problem is null ? StorageMatch.Shares : StorageMatch.Pending;
     }
 
     /// <summary>A missing row points to a copy only if its instance has written it, and the reader's list is recent.</summary>

@@ -1,7 +1,7 @@
 using System.Text;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Links;
 

@@ -1,13 +1,13 @@
 using System.Net;
 using Holdfast.Limiting;
 using Holdfast.Observing;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Links;
 
 /// <summary>A connection to an instance, which serves one client at a time. It adds the proxy's greeting, own commands and goodbye.</summary>
-internal sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Stream, budget)
+public sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Stream, budget)
 {
     private int _ownReplies;
     private uint _attempts;

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Configuration;
-using Holdfast.Resp.Protocol;
+using Holdfast.Options;
+using Holdfast.Protocols.Resp.Protocol;
 
 namespace Holdfast.Proxy.Links;
 
 /// <summary>Reaches the instances over TCP, with TLS if <c>proxy.tls</c> asks for it.</summary>
 /// <exception cref="IOException">A file of <c>proxy.tls</c> cannot be used.</exception>
-internal sealed class SocketNetwork(ProxyOptions options) : INetwork
+public sealed class SocketNetwork(ProxyOptions options) : INetwork
 {
     /// <summary>Firewalls forget idle connections after some minutes, and then drop their packets silently.</summary>
     private const int KeepAliveSeconds = 30;

@@ -1,13 +1,13 @@
+using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Raises the fences of lost links whose clients have got an error or have left, as soon as an instance can. Thread-safe.</summary>
 /// <remarks>Otherwise a frozen instance could apply such a write after the application's own repeat, and after the logout that followed.</remarks>
-internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, TimeProvider time, ILogger logger)
+public sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, TimeProvider time, ILogger logger)
 {
     private const int MaxLinks = 10_000;
     private const int LinksPerRound = 32;
@@ -25,7 +25,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     /// <summary>Runs until the proxy stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        List<Instance> failed = [];
+        List<ProxiedInstance> failed = [];
         var links = 1;
         while (true)
         {
@@ -71,7 +71,7 @@ internal sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Ti
     }
 
     /// <summary>Returns false if the link has gone back into the queue. If the instance refuses the login, no attempt would help.</summary>
-    private async Task<bool> TryRaiseAsync(Abandoned lost, Instance instance, CancellationToken stopping)
+    private async Task<bool> TryRaiseAsync(Abandoned lost, ProxiedInstance instance, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = new(s_timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);

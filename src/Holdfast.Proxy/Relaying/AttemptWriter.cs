@@ -1,6 +1,6 @@
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -16,7 +16,7 @@ internal sealed class AttemptWriter(RelayContext context, Failover failover, Wri
             request.Place = null;
         }
 
-        Request? announced = null;
+        RelayedCommand? announced = null;
         if (context.Burst.Repeat != Repeat.Freely && !failover.Fencing.IsDue)
         {
             failover.Fencing.AddWindow(link, failover.Instance, context.Burst.Pending.Length);

@@ -1,22 +1,22 @@
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Where the commands of one burst have failed, and where they go next. It does no I/O.</summary>
 internal sealed class Attempts(InstancePool pool)
 {
-    private readonly List<Instance> _tried = [];
+    private readonly List<ProxiedInstance> _tried = [];
 
     /// <summary>Those that have failed since the last pause.</summary>
-    private readonly List<Instance> _failed = [];
+    private readonly List<ProxiedInstance> _failed = [];
 
     private bool _mayStartOver = true;
 
     public bool HasFailed { get; private set; }
 
     /// <summary>The instance that gets a strike if another one serves the commands without a hang.</summary>
-    public Instance? Suspect { get; set; }
+    public ProxiedInstance? Suspect { get; set; }
 
     /// <summary>The error of an instance for the first command, if waiting would not help.</summary>
     public string? Hopeless { get; private set; }
@@ -24,7 +24,7 @@ internal sealed class Attempts(InstancePool pool)
     /// <summary>Returns null if the commands must wait, or fail.</summary>
     /// <param name="isLate">True once their time to wait is over. They then go only to an instance that can serve.</param>
     /// <param name="needsFence">True to prefer an instance that can stop the writes of the lost link.</param>
-    public Instance? ChooseNext(bool isLate, bool needsFence)
+    public ProxiedInstance? ChooseNext(bool isLate, bool needsFence)
     {
         if (needsFence && pool.Choose(one => one.CanFenceNow && !_failed.Contains(one)) is { } fencing)
         {
@@ -45,10 +45,10 @@ internal sealed class Attempts(InstancePool pool)
     }
 
     /// <summary>Whether this instance has had the commands.</summary>
-    public bool HasTried(Instance instance) => _tried.Contains(instance);
+    public bool HasTried(ProxiedInstance instance) => _tried.Contains(instance);
 
     /// <summary>Keeps commands that are slow everywhere from going back and forth.</summary>
-    public void NoteTried(Instance instance)
+    public void NoteTried(ProxiedInstance instance)
     {
         HasFailed = true;
         if (!_tried.Contains(instance))
@@ -57,7 +57,7 @@ internal sealed class Attempts(InstancePool pool)
         }
     }
 
-    public void NoteFailure(Instance instance, Goodbye? goodbye)
+    public void NoteFailure(ProxiedInstance instance, Goodbye? goodbye)
     {
         // A missed window or a refused receipt is no fault of the instance, so the write may return there.
         HasFailed = true;
@@ -95,7 +95,7 @@ internal sealed class Attempts(InstancePool pool)
         (Suspect, HasFailed) = (null, false);
     }
 
-    private Instance? Choose(bool isLate) =>
+    private ProxiedInstance? Choose(bool isLate) =>
         pool.Choose(one =>
             !_failed.Contains(one) && (one.State.CanServe() || (one.State == pool.Best && !isLate && Hopeless is null))
         );

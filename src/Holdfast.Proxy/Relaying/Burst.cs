@@ -1,25 +1,25 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>The commands of one client that have arrived together, and have no reply yet.</summary>
-internal sealed class Burst
+public sealed class Burst
 {
     private const int LibraryBytes = 32;
 
-    private readonly List<Request> _requests = [];
+    private readonly List<RelayedCommand> _requests = [];
     private int _answered;
 
-    public ReadOnlySpan<Request> Pending => CollectionsMarshal.AsSpan(_requests)[_answered..];
+    public ReadOnlySpan<RelayedCommand> Pending => CollectionsMarshal.AsSpan(_requests)[_answered..];
 
     public bool IsEmpty => _answered == _requests.Count;
 
     public bool IsFull => _requests.Count == Receipt.MaxReplies;
 
-    public Request First => _requests[_answered];
+    public RelayedCommand First => _requests[_answered];
 
     /// <summary>The timestamp from which their shared wait counts. Usually the last of them has arrived then.</summary>
     public long ArrivedAt { get; set; }
@@ -45,7 +45,7 @@ internal sealed class Burst
     /// <summary>The start of the last name in a <c>CLIENT SETINFO LIB-NAME</c>. It is also known if that command gets no reply.</summary>
     public string? SentLibrary { get; private set; }
 
-    public void Add(Request request)
+    public void Add(RelayedCommand request)
     {
         if (request is { Name: "CLIENT", Arguments: { Count: 4 } words } && words.Is(1, "SETINFO"u8) && words.Is(2, "LIB-NAME"u8))
         {

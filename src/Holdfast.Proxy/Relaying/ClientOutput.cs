@@ -1,4 +1,4 @@
-using Holdfast.Resp.Protocol;
+using Holdfast.Protocols.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -9,9 +9,9 @@ internal static class ClientOutput
     /// <param name="queued">The client's open transaction; null for none.</param>
     public static void WriteReply(
         this OutputBuffer output,
-        Request request,
+        RelayedCommand request,
         ReadOnlyMemory<byte> reply,
-        IReadOnlyList<Request>? queued
+        IReadOnlyList<RelayedCommand>? queued
     )
     {
         var (isWrapped, hasWrapped) = (

@@ -1,7 +1,7 @@
 using Holdfast.Limiting;
 using Holdfast.Observing;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -12,7 +12,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     /// <summary>A request beside its arguments.</summary>
     private const int RequestBytes = 120;
 
-    private List<Request>? _queued;
+    private List<RelayedCommand>? _queued;
     private long _queuedBytes;
     private long _reserved;
     private bool _isWatching;
@@ -32,7 +32,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     public bool IsSubscribed => Subscribed is { IsEmpty: false };
 
     /// <summary>The commands since MULTI; null outside a transaction.</summary>
-    public IReadOnlyList<Request>? Queued => _queued;
+    public IReadOnlyList<RelayedCommand>? Queued => _queued;
 
     /// <summary>Whether the link lacks a watch or an error of the transaction. Its EXEC must then not reach the instance.</summary>
     public bool IsTransactionLost { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     /// <summary>Notes a reply of the instance.</summary>
     /// <returns>False if the budget has no room for a queued command. The transaction is then spoiled.</returns>
-    public bool TryNote(Request request, ReadOnlyMemory<byte> reply)
+    public bool TryNote(RelayedCommand request, ReadOnlyMemory<byte> reply)
     {
         var isError = reply.Span[0] == '-';
         if (_queued is not null && request.Command?.Has(Traits.NeverQueued) is not true)
@@ -71,7 +71,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
     }
 
     /// <summary>Whether <see cref="TryNote"/> could return false for one of these commands.</summary>
-    public bool MayLackRoomFor(ReadOnlySpan<Request> requests)
+    public bool MayLackRoomFor(ReadOnlySpan<RelayedCommand> requests)
     {
         var bytes = _queuedBytes;
         foreach (var request in requests)
@@ -107,12 +107,12 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
 
     public void Dispose() => EndTransaction();
 
-    public static bool MayChangeConnection(Request request) =>
+    public static bool MayChangeConnection(RelayedCommand request) =>
         Handshake.MayBeChangedBy(request.Name) || request.Command?.Has(Traits.Subscribes) is true;
 
-    private static long SizeOf(Request request) => request.Arguments.Size + RequestBytes;
+    private static long SizeOf(RelayedCommand request) => request.Arguments.Size + RequestBytes;
 
-    private bool TryQueue(Request request)
+    private bool TryQueue(RelayedCommand request)
     {
         _queuedBytes += SizeOf(request);
         if (!budget.TryCover(ref _reserved, _queuedBytes))
@@ -121,11 +121,11 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
             return false;
         }
 
-        _queued!.Add(new Request(request.Command, request.Arguments.Copy()));
+        _queued!.Add(new RelayedCommand(request.Command, request.Arguments.Copy()));
         return true;
     }
 
-    private void NoteRun(Request request, ReadOnlyMemory<byte> reply)
+    private void NoteRun(RelayedCommand request, ReadOnlyMemory<byte> reply)
     {
         Handshake = Handshake.After(request.Name, request.Arguments, reply.Span);
         if (Subscribed.IsWrapped(request, reply.Span))
@@ -138,7 +138,7 @@ internal sealed class ClientState(BufferBudget budget) : IDisposable
         }
     }
 
-    private void NoteControl(Request request, ReadOnlyMemory<byte> reply, bool isError)
+    private void NoteControl(RelayedCommand request, ReadOnlyMemory<byte> reply, bool isError)
     {
         HasLeftTraces |= request.Name is "MULTI" or "WATCH" || Handshake.MayBeChangedBy(request.Name);
         NoteRun(request, reply);

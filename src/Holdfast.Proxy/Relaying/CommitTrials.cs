@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -11,18 +11,18 @@ namespace Holdfast.Proxy.Relaying;
 /// A move cancels the first attempt, and costs two more commits. If commits are slow everywhere, it only triples the wait. Probes cannot tell,
 /// because they only read. All clients share the trials of an instance.
 /// </remarks>
-internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
+public sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
     private static readonly Arguments s_commit = ProxyProtocol.Fence(ProxyProtocol.TrialName);
 
-    private readonly ConditionalWeakTable<Instance, Trials> _trials = [];
+    private readonly ConditionalWeakTable<ProxiedInstance, Trials> _trials = [];
 
     /// <summary>Returns how long the last trial took, and starts the next one if that is due. Null if it failed, or is too old.</summary>
     /// <param name="login">A commit needs the right to write, and the proxy has no token.</param>
     /// <param name="maxAge">An older trial began before the write did, and may have missed the start of the trouble.</param>
-    public TimeSpan? Measure(Instance instance, Handshake login, TimeSpan maxAge)
+    public TimeSpan? Measure(ProxiedInstance instance, Handshake login, TimeSpan maxAge)
     {
         var trials = _trials.GetValue(instance, _ => new());
         lock (trials)
@@ -36,7 +36,7 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
         }
     }
 
-    private async Task RunAsync(Instance instance, Handshake login, Trials trials)
+    private async Task RunAsync(ProxiedInstance instance, Handshake login, Trials trials)
     {
         await Task.Yield(); // the caller holds locks
         var result = (time.GetTimestamp(), await TimeCommitAsync(instance, login));
@@ -48,7 +48,7 @@ internal sealed class CommitTrials(KnownScripts scripts, TimeProvider time)
         await Task.Delay(s_pause, time);
     }
 
-    private async Task<TimeSpan?> TimeCommitAsync(Instance instance, Handshake login)
+    private async Task<TimeSpan?> TimeCommitAsync(ProxiedInstance instance, Handshake login)
     {
         using CancellationTokenSource timeout = new(s_timeout, time);
         try

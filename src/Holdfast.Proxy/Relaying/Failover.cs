@@ -1,8 +1,8 @@
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Proxying;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -26,7 +26,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     private static readonly TimeSpan s_subscriberGrace = TimeSpan.FromSeconds(2);
 
     private readonly ProxyServices _services = context.Services;
-    private Instance? _instance;
+    private ProxiedInstance? _instance;
 
     /// <summary>Since when another instance has had the storage, and that of a subscriber has not.</summary>
     private long? _behindSince;
@@ -35,14 +35,14 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     public Link? Link { get; private set; }
 
     /// <summary>That of the link.</summary>
-    public Instance Instance => _instance!;
+    public ProxiedInstance Instance => _instance!;
 
     public Fencing Fencing { get; } = new();
 
     public Receipts Receipts { get; } = new(context);
 
     /// <summary>Whether the fence of a lost link must be raised before this command is sent, or gets its error.</summary>
-    public bool MustFenceBefore(Request request) =>
+    public bool MustFenceBefore(RelayedCommand request) =>
         Fencing.IsDue && (request.MayWrite || request.Error is not null || request is { Place: not null, MayUseKeys: true });
 
     /// <summary>Whether there is a link, and the client should stay with it.</summary>
@@ -134,7 +134,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
     }
 
     /// <summary>Goes on with a link that has the client's state already.</summary>
-    public void Adopt(Instance instance, Link link)
+    public void Adopt(ProxiedInstance instance, Link link)
     {
         Release(isReusable: false);
         (_instance, Link) = (instance, link);
@@ -209,7 +209,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         return !context.HasGivenUp();
     }
 
-    private async Task<Preparation> PrepareAsync(Instance instance)
+    private async Task<Preparation> PrepareAsync(ProxiedInstance instance)
     {
         using CancellationTokenSource abandoned = new();
         watch.BeginPreparing(instance, abandoned, raisesFence: MustFenceBefore(context.Burst.First));
@@ -282,7 +282,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             : Preparation.Failed;
     }
 
-    private void NoteFailure(Instance instance, Goodbye? goodbye, Remedy remedy)
+    private void NoteFailure(ProxiedInstance instance, Goodbye? goodbye, Remedy remedy)
     {
         if (Link is not null && remedy != Remedy.GiveUp && goodbye is null or { Reason: GoodbyeReason.Closing })
         {

@@ -1,6 +1,6 @@
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -58,7 +58,7 @@ internal sealed class Fencing
     }
 
     /// <summary>Call this before commands that may write are added to a link.</summary>
-    public void AddWindow(Link link, Instance instance, int commands)
+    public void AddWindow(Link link, ProxiedInstance instance, int commands)
     {
         if (instance.Timestamp is { } now)
         {
@@ -73,7 +73,7 @@ internal sealed class Fencing
     }
 
     /// <summary>Notes the timestamp of the instance that the client leaves. Its next write must be later, even on a slower clock.</summary>
-    public void NoteLeft(Instance instance) => _seen = Math.Max(_seen, instance.Timestamp ?? 0);
+    public void NoteLeft(ProxiedInstance instance) => _seen = Math.Max(_seen, instance.Timestamp ?? 0);
 
     /// <summary>Notes that a write has missed its window. A slow storage or a jump of the clock must not fail each attempt.</summary>
     public void NoteLate(long needed) => (_needed, _window) = (needed, Math.Min(2 * _window, LongestWindow));
@@ -92,7 +92,7 @@ internal sealed class Fencing
     /// <exception cref="IOException">The new link has ended.</exception>
     public async Task<(bool MayRepeat, TimeSpan Wait)> RaiseLostAsync(
         Link link,
-        Instance instance,
+        ProxiedInstance instance,
         Receipts receipts,
         CancellationToken cancellationToken
     )

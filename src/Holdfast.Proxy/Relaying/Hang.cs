@@ -1,5 +1,5 @@
+using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Proxy.Instances;
-using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 

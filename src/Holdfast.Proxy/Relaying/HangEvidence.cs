@@ -1,7 +1,7 @@
 using Holdfast.Health;
+using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -9,7 +9,13 @@ namespace Holdfast.Proxy.Relaying;
 /// <param name="link">Null while the relay prepares a link.</param>
 /// <param name="underWay">The commands that the link has not answered.</param>
 /// <param name="raisesFence">Whether the preparation includes the fence of a lost link.</param>
-internal sealed class HangEvidence(RelayContext context, Instance instance, Link? link, Request[] underWay, bool raisesFence)
+internal sealed class HangEvidence(
+    RelayContext context,
+    ProxiedInstance instance,
+    Link? link,
+    RelayedCommand[] underWay,
+    bool raisesFence
+)
 {
     /// <summary>A command reads, commits, and may queue for both.</summary>
     private const int RoundTripsPerCommand = 4;
@@ -17,7 +23,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     /// <summary>A command with more arguments, or a transaction with more commands, can take seconds.</summary>
     private const int MaxQuickItems = 1000;
 
-    private readonly Request[] _commands = [.. underWay, .. context.Client.Queued ?? []];
+    private readonly RelayedCommand[] _commands = [.. underWay, .. context.Client.Queued ?? []];
 
     private readonly Repeat _repeat =
         link is not null ? IfLost(context, underWay, RelayContext.HasFence(link, instance))
@@ -33,7 +39,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     private TimeSpan? _sharedOutageAt;
 
     /// <summary>Returns the facts, and the instance on which a new link would be tried.</summary>
-    public (Hang Hang, Instance Target) Read(TimeSpan waited)
+    public (Hang Hang, ProxiedInstance Target) Read(TimeSpan waited)
     {
         var pool = context.Services.Pool;
         var own = link is null ? instance.State : instance.StateOf(link);
@@ -66,7 +72,7 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
     }
 
     /// <summary>With a receipt, any write can move. A flush or a bulk write stays, because it is slow on every instance.</summary>
-    private static Repeat IfLost(RelayContext context, Request[] underWay, bool hasFence)
+    private static Repeat IfLost(RelayContext context, RelayedCommand[] underWay, bool hasFence)
     {
         var repeat = RepeatRule.IfLost(underWay, context.Client.Queued, hasFence);
         if (repeat != Repeat.Freely && MayTakeLong(context, underWay))
@@ -81,21 +87,21 @@ internal sealed class HangEvidence(RelayContext context, Instance instance, Link
         return repeat == Repeat.Never && hasReceipt ? Repeat.BehindFence : repeat;
     }
 
-    private static bool MayTakeLong(RelayContext context, Request[] underWay) =>
+    private static bool MayTakeLong(RelayContext context, RelayedCommand[] underWay) =>
         (context.Client.Queued?.Count > MaxQuickItems && Array.Exists(underWay, request => request.Name == "EXEC"))
         || underWay
             .Concat(context.Client.Queued ?? [])
             .Any(request => IsAboutAllKeys(request) || request.Arguments.Count > MaxQuickItems);
 
-    private static bool IsAboutAllKeys(Request request) =>
+    private static bool IsAboutAllKeys(RelayedCommand request) =>
         request.Command?.Has(Traits.WholeDatabase) is true || request.Name == "FLUSHALL";
 
-    private bool CanTakeOver(Instance other) => _needsFence ? other.CanFenceNow : other.State.CanServe();
+    private bool CanTakeOver(ProxiedInstance other) => _needsFence ? other.CanFenceNow : other.State.CanServe();
 
     /// <summary>An older release does not report its latency. It has the same storage as this instance.</summary>
-    private TimeSpan ReadLatencyOf(Instance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;
+    private TimeSpan ReadLatencyOf(ProxiedInstance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;
 
-    private TimeSpan? ExpectedWaitOn(Instance target, TimeSpan waited)
+    private TimeSpan? ExpectedWaitOn(ProxiedInstance target, TimeSpan waited)
     {
         var roundTrip = _needsFence
             ? context.Services.Trials.Measure(target, ExpectedLogin(), maxAge: waited)

@@ -1,6 +1,6 @@
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -33,10 +33,10 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
 
     /// <summary>Begins the wait for a link. The watch may abort it.</summary>
     /// <param name="commands">So many of the pending commands are under way.</param>
-    public void Begin(Instance instance, Link link, int commands) => Begin(new(instance, link, commands));
+    public void Begin(ProxiedInstance instance, Link link, int commands) => Begin(new(instance, link, commands));
 
     /// <summary>Begins the wait for a new link, or for a fence. The watch may cancel it.</summary>
-    public void BeginPreparing(Instance instance, CancellationTokenSource abandoned, bool raisesFence) =>
+    public void BeginPreparing(ProxiedInstance instance, CancellationTokenSource abandoned, bool raisesFence) =>
         Begin(new(instance, Preparing: abandoned, RaisesFence: raisesFence));
 
     /// <summary>A wait that counts against no instance.</summary>
@@ -153,14 +153,14 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
         }
     }
 
-    private Action CreateHedge(Instance other)
+    private Action CreateHedge(ProxiedInstance other)
     {
         var (services, first, earlier) = (context.Services, context.Burst.First, _hedge);
         var hedge = _hedge = new Hedge(
             other,
             context.Client.Handshake,
             context.Client.Load,
-            new Request(first.Command, first.Arguments.Copy()),
+            new RelayedCommand(first.Command, first.Arguments.Copy()),
             services.Time
         );
         return () =>
@@ -187,7 +187,7 @@ internal sealed class HangWatch(RelayContext context) : IDisposable
     /// <param name="Instance">Null for a pause of the proxy's own.</param>
     /// <param name="Link">Null while the relay prepares a link.</param>
     private readonly record struct Wait(
-        Instance? Instance,
+        ProxiedInstance? Instance,
         Link? Link = null,
         int Commands = 0,
         CancellationTokenSource? Preparing = null,

@@ -1,21 +1,26 @@
 using Holdfast.Observing;
+using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>A read that hangs, on a second instance. The first attempt goes on meanwhile.</summary>
 /// <param name="read">In memory of its own.</param>
-internal sealed class Hedge(Instance instance, Handshake handshake, SessionLoad? load, Request read, TimeProvider time)
-    : IDisposable
+internal sealed class Hedge(
+    ProxiedInstance instance,
+    Handshake handshake,
+    SessionLoad? load,
+    RelayedCommand read,
+    TimeProvider time
+) : IDisposable
 {
     /// <summary>A hedge that has lost still waits for its reply, so that its link can serve another client.</summary>
     private static readonly TimeSpan s_lateReplyTimeout = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _lost = new(Timeout.InfiniteTimeSpan, time);
 
-    public Instance Instance => instance;
+    public ProxiedInstance Instance => instance;
 
     /// <summary>Set once it has its reply.</summary>
     public Link? Link { get; private set; }

@@ -1,6 +1,6 @@
 using System.Text;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Protocol;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;
@@ -10,7 +10,7 @@ namespace Holdfast.Proxy.Relaying;
 /// NOSCRIPT, and within a transaction no client can mend that. Thread-safe.
 /// </summary>
 /// <remarks>The process that has loaded a script gets EVALSHA unchanged. Only that process knows whether it has been flushed since.</remarks>
-internal sealed class KnownScripts
+public sealed class KnownScripts
 {
     private const int MaxBytes = 4 * 1024 * 1024;
     private const int OverheadBytes = 256;
@@ -20,7 +20,7 @@ internal sealed class KnownScripts
     private long _bytes;
 
     /// <summary>Learns from a command that an instance has answered.</summary>
-    public void Note(Request request, ReadOnlySpan<byte> reply, Link link)
+    public void Note(RelayedCommand request, ReadOnlySpan<byte> reply, Link link)
     {
         var arguments = request.Arguments;
         if (request.Name is not ("SCRIPT" or "EVAL" or "EVAL_RO") || reply[0] == '-')
@@ -43,7 +43,7 @@ internal sealed class KnownScripts
     }
 
     /// <summary>Turns EVALSHA into EVAL if the instance may not have the script. Otherwise returns null.</summary>
-    public Arguments? Expand(Request request, Link link)
+    public Arguments? Expand(RelayedCommand request, Link link)
     {
         if (request.Name is not ("EVALSHA" or "EVALSHA_RO") || request.Arguments[1].Length != DigestLength)
         {

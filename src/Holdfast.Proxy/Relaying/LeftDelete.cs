@@ -1,6 +1,6 @@
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 

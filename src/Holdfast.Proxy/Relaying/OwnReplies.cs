@@ -1,9 +1,9 @@
 using System.Text;
 using Holdfast.Operations;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;
@@ -17,11 +17,11 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     private ClientState Client => context.Client;
 
     /// <summary>Whether no instance may get the command. A client could otherwise change the fence or the window of its link.</summary>
-    public static bool IsForProxy(Request request) =>
+    public static bool IsForProxy(RelayedCommand request) =>
         request.Command?.Name is "QUIT" or "PROXY" || ProxyProtocol.IsHello(request.Arguments);
 
     /// <summary>Whether the proxy answers a command, or may do so once those before it have their replies.</summary>
-    public bool MayAnswer(Request request) =>
+    public bool MayAnswer(RelayedCommand request) =>
         request.Error is not null
         || !request.RecordedReply.IsEmpty
         || (request.Name == "EXEC" && Client.IsTransactionLost)
@@ -30,7 +30,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         || Client.Caching.Blocks(request.Command, request.Arguments);
 
     /// <summary>Returns false if an instance must answer the command.</summary>
-    public bool TryAnswer(Request request)
+    public bool TryAnswer(RelayedCommand request)
     {
         if (request.Name == "QUIT")
         {
@@ -73,7 +73,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     }
 
     /// <summary>Answers a command that no instance could serve. There is no link.</summary>
-    public void GiveUp(Request request, string error)
+    public void GiveUp(RelayedCommand request, string error)
     {
         // At an instance these never fail in an outage, and a pipeline relies on that.
         var needsNoInstance = request.Name switch
@@ -115,15 +115,15 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
     }
 
     /// <summary>A new link knows nothing of a SELECT that was refused earlier.</summary>
-    private bool LacksDatabase(Request request) => RefusedSelect.Blocks(request.Command, Client.Handshake.Database);
+    private bool LacksDatabase(RelayedCommand request) => RefusedSelect.Blocks(request.Command, Client.Handshake.Database);
 
-    private void ReportAndFail(Request request, CommandException error)
+    private void ReportAndFail(RelayedCommand request, CommandException error)
     {
         context.Services.Refusals.Report(error.Refusal!, context.Connection.Address, context.IsLoggedIn);
         Fail(request, error.Message);
     }
 
-    private void CountAndFail(Request request, string error)
+    private void CountAndFail(RelayedCommand request, string error)
     {
         if (request.Name is "DEL" or "UNLINK" && context.HasGivenUp() && context.Connection.HasHungUp)
         {
@@ -135,7 +135,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         Fail(request, error);
     }
 
-    private void KeepLogout(Request request)
+    private void KeepLogout(RelayedCommand request)
     {
         // A delete within a transaction must not run without the other commands.
         if (Client.Queued is not null || !context.HasSentLogin || LacksDatabase(request))
@@ -161,7 +161,7 @@ internal sealed class OwnReplies(RelayContext context, Failover failover)
         }
     }
 
-    private void Fail(Request request, string error)
+    private void Fail(RelayedCommand request, string error)
     {
         Write(Reply.Error(error));
         if (request.Name == "EXEC" && Client.Queued is { } queued)

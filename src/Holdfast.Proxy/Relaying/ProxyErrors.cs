@@ -1,5 +1,5 @@
 using Holdfast.Operations;
-using Holdfast.Resp.Commands;
+using Holdfast.Protocols.Resp.Commands;
 
 namespace Holdfast.Proxy.Relaying;
 

@@ -1,12 +1,12 @@
 using Holdfast.Operations;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Where the <see cref="Receipt"/> of a command's last attempt has the command's reply.</summary>
 /// <param name="WasInDoubt">Whether an earlier attempt without a receipt may have run the command.</param>
-internal readonly record struct ReceiptPlace(string Link, uint Attempt, int Index, bool WasInDoubt);
+public readonly record struct ReceiptPlace(string Link, uint Attempt, int Index, bool WasInDoubt);
 
 /// <summary>Decides which attempts ask for a <see cref="Receipt"/>, and what a receipt means for their commands. It does no I/O.</summary>
 /// <remarks>When a link is lost, the <see cref="RepeatRule"/> first assumes the worst. Its errors stand if no receipt can be read.</remarks>
@@ -14,7 +14,7 @@ internal static class ReceiptRule
 {
     /// <summary>A plain save is repeated instead, because a receipt would double its rows. PUBLISH has no commit of its own.</summary>
     /// <param name="queued">The client's open transaction before the first; null for none.</param>
-    public static bool NeedsReceipt(ReadOnlySpan<Request> attempt, IReadOnlyList<Request>? queued)
+    public static bool NeedsReceipt(ReadOnlySpan<RelayedCommand> attempt, IReadOnlyList<RelayedCommand>? queued)
     {
         var (stores, onlySaves) = (false, true);
         foreach (var request in attempt)
@@ -40,7 +40,7 @@ internal static class ReceiptRule
 
     /// <summary>Gives the commands that have run their replies, and lets the others be sent again.</summary>
     /// <param name="receipt">The last one of the link, read after its fence was raised.</param>
-    public static void Apply(ReadOnlySpan<Request> pending, string link, Receipt receipt)
+    public static void Apply(ReadOnlySpan<RelayedCommand> pending, string link, Receipt receipt)
     {
         // A large read runs again. The other reads then do so too, so that none shows an older value than an earlier one.
         var isComplete = receipt.Replies.All(reply => !reply.IsEmpty);

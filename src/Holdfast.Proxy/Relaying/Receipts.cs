@@ -1,7 +1,7 @@
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -16,7 +16,7 @@ internal sealed class Receipts(RelayContext context)
     private TimeProvider Time => context.Services.Time;
 
     /// <summary>Returns <see cref="Amendment.ReceiptNumber"/> for the commands that a link is about to get.</summary>
-    public uint Ask(ReadOnlySpan<Request> attempt, Link link, Instance instance)
+    public uint Ask(ReadOnlySpan<RelayedCommand> attempt, Link link, ProxiedInstance instance)
     {
         var isPaused = _refusedAt is { } refusedAt && Time.GetElapsedTime(refusedAt) < s_pauseAfterRefusal;
         if (isPaused || !instance.HasReceipts || !ReceiptRule.NeedsReceipt(attempt, context.Client.Queued))

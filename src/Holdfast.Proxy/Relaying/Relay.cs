@@ -1,17 +1,17 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Operations;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Connections;
+using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Connections;
-using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Proxying;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Proxy.Relaying;
 
 /// <summary>Gets each command of one client its reply, in their order, from whichever instance can serve.</summary>
 /// <remarks>Each client has a link of its own. So its commands keep their order, and no client waits behind another.</remarks>
-internal sealed class Relay : IDisposable
+public sealed class Relay : IDisposable
 {
     /// <summary>More could fill the buffers of the sockets, while the instance waits for its replies to be read.</summary>
     private const int MaxPipelineBytes = 32 * 1024;
@@ -109,7 +109,7 @@ internal sealed class Relay : IDisposable
             else if (!_failover.IsFit(asksSocket: false))
             {
                 _burst.ArrivedAt = _context.Services.Time.GetTimestamp();
-                _burst.Add(new Request(_context.Services.FindCommand("PING"u8), s_ping, s_pingBytes) { IsOfProxy = true });
+                _burst.Add(new RelayedCommand(_context.Services.FindCommand("PING"u8), s_ping, s_pingBytes) { IsOfProxy = true });
                 await RunAsync();
             }
             else
@@ -131,7 +131,7 @@ internal sealed class Relay : IDisposable
         _context.Dispose();
     }
 
-    private static bool NeedsNoLink(Request request) => OwnReplies.IsForProxy(request) || !request.RecordedReply.IsEmpty;
+    private static bool NeedsNoLink(RelayedCommand request) => OwnReplies.IsForProxy(request) || !request.RecordedReply.IsEmpty;
 
     private bool IsReady() => _context.State == RelayState.Routing && _failover.TryKeepLink();
 
@@ -205,7 +205,7 @@ internal sealed class Relay : IDisposable
     /// SCRIPT can change what the proxy knows of scripts. EXEC must not run a command that the proxy refuses for its size. The waits of
     /// several wrong passwords would add up to a hang.
     /// </summary>
-    private bool MustWaitForReplies(Request request, ReadOnlySpan<Request> underWay) =>
+    private bool MustWaitForReplies(RelayedCommand request, ReadOnlySpan<RelayedCommand> underWay) =>
         _own.MayAnswer(request)
         || _failover.MustFenceBefore(request)
         || underWay[^1].Name == "SCRIPT"
@@ -275,7 +275,7 @@ internal sealed class Relay : IDisposable
     }
 
     /// <summary>The present link has not run the command. So the client goes on with another one, which gets its new state.</summary>
-    private void Replay(Request request)
+    private void Replay(RelayedCommand request)
     {
         _failover.Release(isReusable: true);
         _context.Client.Load = request.MayWrite ? _context.Client.Load : null; // a receipt does not say what a read has found
@@ -284,7 +284,7 @@ internal sealed class Relay : IDisposable
         Advance();
     }
 
-    private void PassOn(Request request, ReadOnlyMemory<byte> reply)
+    private void PassOn(RelayedCommand request, ReadOnlyMemory<byte> reply)
     {
         _context.CloseIf(_context.Client.Queued is null && UnreadErrors.MustClose(request.Arguments, reply.Span));
         if (reply.Span.StartsWith("-OOM"u8))

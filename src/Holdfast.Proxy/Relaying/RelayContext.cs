@@ -1,8 +1,8 @@
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Proxy.Instances;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Connections;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -50,7 +50,7 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     public bool IsOverdue => TimeLeft <= -s_grace;
 
     /// <summary>Whether a fence stops the writes of a link. An earlier process has ended, and its writes with it.</summary>
-    public static bool HasFence(Link link, Instance instance) =>
+    public static bool HasFence(Link link, ProxiedInstance instance) =>
         link.Process.Length > 0 && (!instance.IsCurrent(link) || instance.Report!.HasFences);
 
     /// <summary>Changes the state, unless the connection is closing.</summary>

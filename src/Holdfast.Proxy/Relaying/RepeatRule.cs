@@ -1,5 +1,5 @@
 using Holdfast.Operations;
-using Holdfast.Resp.Commands;
+using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Values;
 
 namespace Holdfast.Proxy.Relaying;
@@ -13,13 +13,16 @@ internal static class RepeatRule
 {
     /// <summary>The strictest rule of these commands, within their transactions.</summary>
     /// <param name="queued">The client's open transaction before the first; null for none.</param>
-    public static Repeat StrictestOf(ReadOnlySpan<Request> requests, IReadOnlyList<Request>? queued) =>
+    public static Repeat StrictestOf(ReadOnlySpan<RelayedCommand> requests, IReadOnlyList<RelayedCommand>? queued) =>
         RepeatsOf(requests, queued).Max() ?? Repeat.Freely;
 
     /// <summary>As <see cref="StrictestOf"/>, but <see cref="Repeat.Never"/> if the loss of their link would fail any of the commands.</summary>
-    public static Repeat IfLost(Request[] requests, IReadOnlyList<Request>? queued, bool repeatsWrites)
+    public static Repeat IfLost(RelayedCommand[] requests, IReadOnlyList<RelayedCommand>? queued, bool repeatsWrites)
     {
-        var copies = Array.ConvertAll(requests, request => new Request(request.Command, request.Arguments) { IsInDoubt = true });
+        var copies = Array.ConvertAll(requests, request => new RelayedCommand(request.Command, request.Arguments)
+        {
+            IsInDoubt = true,
+        });
         Apply(copies, queued, repeatsWrites);
         return Array.Exists(copies, copy => copy.Error is not null) ? Repeat.Never : StrictestOf(requests, queued);
     }
@@ -27,7 +30,7 @@ internal static class RepeatRule
     /// <summary>Gives an error to each command in doubt that must not be sent again.</summary>
     /// <param name="queued">The client's open transaction before the first; null for none.</param>
     /// <param name="repeatsWrites">False if a first attempt could still take effect after its repeat.</param>
-    public static void Apply(ReadOnlySpan<Request> requests, IReadOnlyList<Request>? queued, bool repeatsWrites)
+    public static void Apply(ReadOnlySpan<RelayedCommand> requests, IReadOnlyList<RelayedCommand>? queued, bool repeatsWrites)
     {
         var repeats = RepeatsOf(requests, queued);
         LaterWrites renewals = new(),
@@ -64,7 +67,7 @@ internal static class RepeatRule
     }
 
     /// <summary>Null for a command that is only queued. EXEC is free if all of its commands are.</summary>
-    private static Repeat?[] RepeatsOf(ReadOnlySpan<Request> requests, IReadOnlyList<Request>? queued)
+    private static Repeat?[] RepeatsOf(ReadOnlySpan<RelayedCommand> requests, IReadOnlyList<RelayedCommand>? queued)
     {
         var repeats = new Repeat?[requests.Length];
         var queueWrites = queued?.Any(request => request.MayWrite);
@@ -95,7 +98,11 @@ internal static class RepeatRule
     }
 
     /// <summary>The writes that an EXEC after these commands runs.</summary>
-    private static List<Request> QueueOf(ReadOnlySpan<Request> before, Repeat?[] repeats, IReadOnlyList<Request>? queued)
+    private static List<RelayedCommand> QueueOf(
+        ReadOnlySpan<RelayedCommand> before,
+        Repeat?[] repeats,
+        IReadOnlyList<RelayedCommand>? queued
+    )
     {
         var start = before.Length;
         while (start > 0 && !(before[start - 1].Name == "MULTI" && repeats[start - 1] is not null))
@@ -103,11 +110,12 @@ internal static class RepeatRule
             start--;
         }
 
-        List<Request> queue = [.. start == 0 ? queued ?? [] : [], .. before[start..]];
+        List<RelayedCommand> queue = [.. start == 0 ? queued ?? [] : [], .. before[start..]];
         return queue.FindAll(request => request.MayWrite);
     }
 
-    private static bool ShowsTtl(Request request) => request.Name == "EXEC" || request.Command?.Has(Traits.ShowsTtl) is true;
+    private static bool ShowsTtl(RelayedCommand request) =>
+        request.Name == "EXEC" || request.Command?.Has(Traits.ShowsTtl) is true;
 
     /// <summary>The keys that some of the later commands may have changed.</summary>
     private sealed class LaterWrites
@@ -116,14 +124,14 @@ internal static class RepeatRule
         private bool _hasAny;
         private bool _hasUnnamed;
 
-        public void Add(Request write)
+        public void Add(RelayedCommand write)
         {
             _keys.UnionWith(write.NamedKeys());
             (_hasAny, _hasUnnamed) = (true, _hasUnnamed || write.Command?.Keys is not { From: > 0 });
         }
 
         /// <summary>A repeated WATCH shows nothing, and the commands of a connection have no keys.</summary>
-        public bool Touch(Request earlier) =>
+        public bool Touch(RelayedCommand earlier) =>
             earlier.Name switch
             {
                 "" or "WATCH" => false,

@@ -1,7 +1,7 @@
 using Holdfast.Limiting;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Proxy.Links;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -17,7 +17,7 @@ internal static class Restoration
     public static async Task<bool> TryRestoreAsync(
         this Link link,
         Handshake handshake,
-        IReadOnlyList<Request>? queued,
+        IReadOnlyList<RelayedCommand>? queued,
         KnownScripts scripts,
         Subscribed? subscribed,
         CancellationToken cancellationToken,

@@ -1,6 +1,6 @@
 using Holdfast.Messaging;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -13,11 +13,11 @@ internal sealed class Subscribed
     public bool IsEmpty => _topics.Count == 0;
 
     /// <summary>Whether the instance has wrapped the confirmations of this command in one array.</summary>
-    public static bool IsWrapped(Request request, ReadOnlySpan<byte> reply) =>
+    public static bool IsWrapped(RelayedCommand request, ReadOnlySpan<byte> reply) =>
         request.Command?.Has(Traits.Subscribes) is true && reply[0] == '*';
 
     /// <summary>Notes a reply that <see cref="IsWrapped"/>.</summary>
-    public void Note(Request request, ReadOnlyMemory<byte> reply)
+    public void Note(RelayedCommand request, ReadOnlyMemory<byte> reply)
     {
         var subscribes = !request.Name.EndsWith("UNSUBSCRIBE", StringComparison.Ordinal);
         var kind = Enum.GetValues<TopicKind>().First(kind => request.Name == SubscriptionNames.Of(kind, subscribes));

@@ -1,4 +1,4 @@
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Proxying;
 
 namespace Holdfast.Proxy.Relaying;
 
@@ -23,15 +23,15 @@ internal sealed class WriteAges(TimeProvider time)
     private int _missedDeadlines;
     private (long SentAt, TimeSpan MaxTransit) _attempt;
 
-    /// <summary>The latest <see cref="Request.DeletedAt"/> of the commands that have their replies.</summary>
+    /// <summary>The latest <see cref="RelayedCommand.DeletedAt"/> of the commands that have their replies.</summary>
     private long _deletedAt = long.MinValue;
 
     /// <summary>The last answer to a command with keys, and the time of the last one that did not come from the same link.</summary>
     private (string? Link, long At, long ElsewhereAt) _lastAnswer = (null, long.MinValue, long.MinValue);
 
-    /// <summary>Sets <see cref="Request.AgeFrom"/> of each command, and returns the first header.</summary>
+    /// <summary>Sets <see cref="RelayedCommand.AgeFrom"/> of each command, and returns the first header.</summary>
     /// <param name="instance">The estimate of its clock, and its usual round trip.</param>
-    public AgeHeader BeginAttempt(ReadOnlySpan<Request> requests, (TimeSpan Uptime, TimeSpan RoundTrip) instance)
+    public AgeHeader BeginAttempt(ReadOnlySpan<RelayedCommand> requests, (TimeSpan Uptime, TimeSpan RoundTrip) instance)
     {
         var deletedAt = _deletedAt;
         foreach (var request in requests)
@@ -44,13 +44,13 @@ internal sealed class WriteAges(TimeProvider time)
         return new(requests.Length, AgeOf(requests[0]), instance.Uptime + _attempt.MaxTransit);
     }
 
-    public TimeSpan AgeOf(Request request) => time.GetElapsedTime(request.AgeFrom, _attempt.SentAt) * SlowestClock;
+    public TimeSpan AgeOf(RelayedCommand request) => time.GetElapsedTime(request.AgeFrom, _attempt.SentAt) * SlowestClock;
 
     /// <summary>Doubles the time for the next attempt, so that it gets through to a busy instance, and after a pause of the proxy's clock.</summary>
     public void NoteMissedDeadline() => _missedDeadlines++;
 
     /// <summary>Notes the commands that the link has answered or lost. Even a delete that is handed back may have left its tombstone.</summary>
-    public void NoteRun(ReadOnlySpan<Request> requests)
+    public void NoteRun(ReadOnlySpan<RelayedCommand> requests)
     {
         _missedDeadlines = 0;
         foreach (var request in requests)
@@ -66,7 +66,7 @@ internal sealed class WriteAges(TimeProvider time)
 
     /// <summary>Call this when a command leaves its burst.</summary>
     /// <param name="link">The name of the link that has answered; null for the proxy itself.</param>
-    public void NoteAnswered(Request request, string? link)
+    public void NoteAnswered(RelayedCommand request, string? link)
     {
         _deletedAt = Math.Max(_deletedAt, request.DeletedAt);
         if (request.MayUseKeys)
@@ -76,7 +76,7 @@ internal sealed class WriteAges(TimeProvider time)
     }
 
     /// <param name="first">The first command of an attempt.</param>
-    public AttemptFacts FactsOf(Request first, string link) =>
+    public AttemptFacts FactsOf(RelayedCommand first, string link) =>
         (first.IsInDoubt ? AttemptFacts.Repeats : AttemptFacts.None)
         | (first.Uncertainty > TimeSpan.Zero && _deletedAt == long.MinValue ? AttemptFacts.HasNoEarlierLogout : AttemptFacts.None)
         | (first.ArrivedAt < LastAnswerBeside(link) ? AttemptFacts.FollowsOtherLink : AttemptFacts.None);

@@ -1,7 +1,7 @@
 using Holdfast.Engines.Features;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Admin;
 

@@ -4,10 +4,10 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Engines.Features;
 using Holdfast.Health;
-using Holdfast.Http;
 using Holdfast.Move;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
-using Holdfast.Users.Stories;
+using Holdfast.Watching.Stories;
 
 namespace Holdfast.Admin;
 

@@ -1,7 +1,7 @@
-using Holdfast.Configuration;
 using Holdfast.Frameworks;
 using Holdfast.Frameworks.Serializers;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
 using Holdfast.Values;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;

@@ -1,6 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Observing;
-using Holdfast.Users;
+using Holdfast.Watching;
 
 namespace Holdfast.Admin;
 

@@ -2,10 +2,10 @@ using Holdfast.Access;
 using Holdfast.Health;
 using Holdfast.Limiting;
 using Holdfast.Naming;
-using Holdfast.Redis.Clients;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Redis.Clients;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Transactions;
-using Holdfast.Users;
+using Holdfast.Watching;
 
 namespace Holdfast.Admin;
 

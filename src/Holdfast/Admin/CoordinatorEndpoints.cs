@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
-using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 
 namespace Holdfast.Admin;
 

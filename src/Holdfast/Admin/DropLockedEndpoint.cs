@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Holdfast.Http;
 using Holdfast.Naming;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 
 namespace Holdfast.Admin;

@@ -1,13 +1,13 @@
 using System.Text;
 using Holdfast.Frameworks;
-using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
-using Holdfast.Users;
-using Holdfast.Users.Stories;
+using Holdfast.Watching;
+using Holdfast.Watching.Stories;
 
 namespace Holdfast.Admin;
 

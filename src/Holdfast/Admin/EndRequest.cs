@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Frameworks.Serializers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Admin;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 
 namespace Holdfast.Admin;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Holdfast.Pages;
 using Holdfast.Pages.Repair;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
 using Holdfast.Values;

@@ -1,5 +1,5 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using Holdfast.Frameworks;
 using Holdfast.Observing;
-using Holdfast.Sessions;
-using Holdfast.Users;
-using Holdfast.Users.Stories;
-using static Holdfast.Users.Wording;
+using Holdfast.Storage;
+using Holdfast.Watching;
+using Holdfast.Watching.Stories;
+using static Holdfast.Watching.Wording;
 
 namespace Holdfast.Admin;
 

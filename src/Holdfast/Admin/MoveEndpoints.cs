@@ -1,6 +1,6 @@
-using Holdfast.Http;
 using Holdfast.Move;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 
 namespace Holdfast.Admin;
 

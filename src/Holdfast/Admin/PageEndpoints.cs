@@ -1,5 +1,5 @@
 using Holdfast.Health;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;

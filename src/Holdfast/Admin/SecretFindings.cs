@@ -1,7 +1,7 @@
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Naming;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Admin;
 

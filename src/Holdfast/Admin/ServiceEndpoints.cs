@@ -4,8 +4,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Health;
-using Holdfast.Http;
 using Holdfast.Peers;
+using Holdfast.Protocols.Http;
 
 namespace Holdfast.Admin;
 
@@ -68,7 +68,7 @@ internal sealed class ServiceEndpoints(HoldfastOptions options, ServiceHealth? h
 
     private static byte[] Describe(HoldfastOptions options)
     {
-        using StreamReader resource = new(typeof(HttpRouter).Assembly.GetManifestResourceStream("Holdfast.Http.openapi.json")!);
+        using StreamReader resource = new(typeof(HttpRouter).Assembly.GetManifestResourceStream("Holdfast.Protocols.Http.openapi.json")!);
         var (limits, service) = (options.Limits, options.Service);
         var text = resource.ReadToEnd()
             .Replace("$VERSION", BuildInfo.Version, StringComparison.Ordinal)

@@ -1,6 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Pages;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions;
 

@@ -1,11 +1,11 @@
 using Holdfast.Engines.Features;
-using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
-using Holdfast.Users;
+using Holdfast.Watching;
 
 namespace Holdfast.Admin;
 

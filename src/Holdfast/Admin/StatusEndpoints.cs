@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 using Holdfast.Access;
 using Holdfast.Engines;
 using Holdfast.Health;
-using Holdfast.Http;
 using Holdfast.Move;
 using Holdfast.Naming;
 using Holdfast.Observing;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;

@@ -5,7 +5,7 @@ using Holdfast.Move;
 using Holdfast.Naming;
 using Holdfast.Peers;
 using Holdfast.Transactions;
-using Holdfast.Users;
+using Holdfast.Watching;
 
 namespace Holdfast.Admin;
 

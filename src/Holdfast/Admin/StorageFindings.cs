@@ -1,7 +1,7 @@
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Move;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Admin;
 

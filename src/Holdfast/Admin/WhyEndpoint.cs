@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using Holdfast.Frameworks;
-using Holdfast.Http;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 using Holdfast.Transactions;
-using Holdfast.Users;
-using Holdfast.Users.Stories;
+using Holdfast.Watching;
+using Holdfast.Watching.Stories;
 
 namespace Holdfast.Admin;
 

@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Admin;
 using Holdfast.Hosting;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Cli;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Configuration;
-using Holdfast.Engines;
 using Holdfast.Engines.Features;
 using Holdfast.Hosting;
+using Holdfast.Options;
 
 namespace Holdfast.Cli;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Holdfast.Admin;
-using Holdfast.Engines;
+using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Holdfast.Move;
 using Spectre.Console;

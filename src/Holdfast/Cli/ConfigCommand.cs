@@ -3,7 +3,7 @@ using Holdfast.Access;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Cli;

@@ -1,4 +1,4 @@
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Holdfast.Admin;
-using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Spectre.Console;
 using static System.FormattableString;

@@ -1,5 +1,4 @@
 using Holdfast.Configuration;
-using Holdfast.Engines;
 
 namespace Holdfast.Cli;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Holdfast.Admin;
 using Holdfast.Configuration;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Spectre.Console;
 
 namespace Holdfast.Cli;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Configuration;
+using Holdfast.Options;
 
 namespace Holdfast.Cli;
 

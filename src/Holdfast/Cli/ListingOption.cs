@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Engines;
-using Holdfast.Sessions;
-using Holdfast.Systems;
+using Holdfast.Storage;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Cli;
 

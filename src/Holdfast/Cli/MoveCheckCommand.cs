@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Holdfast.Access;
 using Holdfast.Configuration;
-using Holdfast.Engines;
 using Holdfast.Move;
 using Holdfast.Move.Checks;
 using Holdfast.Move.Old;
-using Holdfast.Sessions;
+using Holdfast.Options;
+using Holdfast.Storage;
 using Spectre.Console;
 using static System.FormattableString;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Holdfast.Admin;
-using Holdfast.Configuration;
 using Holdfast.Move;
 using Holdfast.Move.Out;
+using Holdfast.Options;
 using Spectre.Console;
 using static System.FormattableString;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Holdfast.Configuration;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Cli;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Cli;
 

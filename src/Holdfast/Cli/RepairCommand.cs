@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Engines;
+using Holdfast.Configuration;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Spectre.Console;
 
 namespace Holdfast.Cli;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Holdfast.Engines;
+using Holdfast.Configuration;
 using Holdfast.Engines.Features;
 using Spectre.Console;
 

@@ -4,8 +4,8 @@ using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
-using Holdfast.Http;
-using Holdfast.Systems;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage.Systems;
 using Spectre.Console;
 
 namespace Holdfast.Cli;

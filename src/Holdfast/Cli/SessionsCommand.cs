@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Holdfast.Admin;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Spectre.Console;
 
 namespace Holdfast.Cli;

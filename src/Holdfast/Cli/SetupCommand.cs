@@ -88,7 +88,7 @@ internal static class SetupCommand
     private static string? FindMistake(string? frameworks, ref IReadOnlyList<NamedFramework>? named)
     {
         var format = SettingFormat.FrameworkList();
-        return frameworks is not null && format.Read(new("", 0, EntryKind.Variable, frameworks, null), out named) is { } end
+        return frameworks is not null && format.Read(new("", 0, TextKind.Variable, frameworks, null), out named) is { } end
             ? $"--framework: expected {format.Description}{end}."
             : null;
     }

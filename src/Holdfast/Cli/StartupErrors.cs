@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Microsoft.AspNetCore.Connections;
 
 namespace Holdfast.Cli;

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Holdfast.Configuration;
 using Holdfast.Engines.Features;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;

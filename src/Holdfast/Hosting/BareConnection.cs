@@ -3,8 +3,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Holdfast.Limiting;
-using Holdfast.Resp;
-using Holdfast.Resp.Connections;
+using Holdfast.Protocols.Resp;
+using Holdfast.Protocols.Resp.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

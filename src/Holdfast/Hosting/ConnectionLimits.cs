@@ -2,9 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Holdfast.Configuration;
 using Holdfast.Limiting;
-using Holdfast.Systems;
+using Holdfast.Options;
+using Holdfast.Storage.Systems;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
 
@@ -198,8 +198,7 @@ internal static class OpenFileLimit
 
     /// <summary>How the names of the assemblies begin that handle requests.</summary>
     private static readonly string[] s_handling = ["Holdfast", "Microsoft.AspNetCore.Http", "Microsoft.AspNetCore.Server.Kestrel.Core"];
-    private static readonly string[] s_parts =
-        ["Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting", "Holdfast.Redis", "Holdfast.Http", "Holdfast.Move", "Holdfast.Proxy", "Holdfast.Engines"];
+    private static readonly string[] s_parts = ["Holdfast.Storage", "Holdfast.Core", "Holdfast.Engines", "Holdfast.Protocols", "Holdfast.Proxy"];
 
     /// <summary>Lowers <c>limits.max_connections</c> if the limit of open files (<c>ulimit -n</c>) is too low for it, and logs that.</summary>
     public static void Apply(LimitsOptions limits, ILogger logger, int filesPerConnection = 1)

@@ -5,7 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Hosting.Reloading;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;

@@ -1,6 +1,6 @@
 using Holdfast.Admin;
 using Holdfast.Engines;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Hosting;

@@ -5,11 +5,11 @@ using Holdfast.Move;
 using Holdfast.Naming;
 using Holdfast.Pages;
 using Holdfast.Peers;
-using Holdfast.Redis.Clients;
-using Holdfast.Redis.Proxies;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Redis.Clients;
+using Holdfast.Protocols.Redis.Proxies;
+using Holdfast.Storage;
 using Holdfast.Transactions;
-using Holdfast.Users;
+using Holdfast.Watching;
 
 namespace Holdfast.Hosting;
 

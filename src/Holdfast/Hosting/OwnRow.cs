@@ -6,7 +6,7 @@ using System.Text;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Peers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Redis.Commands;
+using Holdfast.Protocols.Redis.Commands;
 using OpenTelemetry.Metrics;
 
 namespace Holdfast.Hosting;

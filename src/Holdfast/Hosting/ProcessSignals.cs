@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Hosting;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Access;
-using Holdfast.Configuration;
 using Holdfast.Limiting;
-using Holdfast.Redis.Sentinel;
-using Holdfast.Resp.Connections;
+using Holdfast.Options;
+using Holdfast.Protocols.Redis.Sentinel;
+using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Telemetry;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

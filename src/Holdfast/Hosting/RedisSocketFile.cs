@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using Holdfast.Configuration;
-using Holdfast.Systems;
+using Holdfast.Options;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Hosting;
 

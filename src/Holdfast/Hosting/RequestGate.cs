@@ -1,7 +1,7 @@
 using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Health;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Hosting;

@@ -1,5 +1,5 @@
-using Holdfast.Http;
 using Holdfast.Limiting;
+using Holdfast.Protocols.Http;
 using OpenTelemetry.Metrics;
 
 namespace Holdfast.Hosting;

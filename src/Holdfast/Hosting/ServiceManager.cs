@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Hosting;
 

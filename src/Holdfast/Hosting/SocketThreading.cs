@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
-using Holdfast.Resp.Connections.Receiving;
-using Holdfast.Systems;
+using Holdfast.Protocols.Resp.Connections.Receiving;
+using Holdfast.Storage.Systems;
 using Holdfast.Threading;
 
 namespace Holdfast.Hosting;

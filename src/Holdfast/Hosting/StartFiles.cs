@@ -1,5 +1,6 @@
 using Holdfast.Configuration;
 using Holdfast.Engines;
+using Holdfast.Options;
 
 namespace Holdfast.Hosting;
 
@@ -17,7 +18,7 @@ internal static class StartFiles
         {
             errors.AddRange(
                 FileGroup.Check(
-                    configuration,
+                    configuration.Places,
                     [new("tls.cert", certificate), new("tls.key", key), new("tls.client_ca", clientCa)],
                     () => _ = new ServerCertificate(certificate, key, clientCa)
                 )
@@ -27,7 +28,7 @@ internal static class StartFiles
         var move = options.Move;
         errors.AddRange(
             FileGroup.Check(
-                configuration,
+                configuration.Places,
                 [
                     new("move.tls.ca", move.TlsCaPath),
                     new("move.tls.cert", move.TlsCertificatePath),
@@ -39,7 +40,7 @@ internal static class StartFiles
         var proxy = options.Proxy;
         errors.AddRange(
             FileGroup.Check(
-                configuration,
+                configuration.Places,
                 [
                     new("proxy.tls.ca", proxy.TlsCaPath),
                     new("proxy.tls.cert", proxy.TlsCertificatePath),
@@ -48,7 +49,7 @@ internal static class StartFiles
                 () => _ = proxy.ReadTls()
             )
         );
-        errors.AddRange(engine.Capabilities.CheckFiles?.Invoke(configuration) ?? []);
+        errors.AddRange(engine.Capabilities.CheckFiles?.Invoke(configuration.Places) ?? []);
         return errors;
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Options;
 using Holdfast.Telemetry;
 using Holdfast.Telemetry.Logging;
 

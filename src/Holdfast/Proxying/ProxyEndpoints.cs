@@ -1,5 +1,5 @@
 using Holdfast.Admin;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 
 namespace Holdfast.Proxying;
 

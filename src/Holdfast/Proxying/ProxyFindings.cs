@@ -1,8 +1,8 @@
 using Holdfast.Admin;
 using Holdfast.Peers;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
-using Holdfast.Resp.Proxying;
 
 namespace Holdfast.Proxying;
 

@@ -4,9 +4,10 @@ using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Hosting.Reloading;
+using Holdfast.Options;
+using Holdfast.Protocols.Redis.Commands;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Proxying;

@@ -5,9 +5,9 @@ using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Limiting;
 using Holdfast.Observing;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Instances;
-using Holdfast.Resp.Proxying;
 using Holdfast.Telemetry.Writers;
 
 namespace Holdfast.Proxying;

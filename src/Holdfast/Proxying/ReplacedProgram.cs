@@ -1,5 +1,5 @@
 using Holdfast.Admin;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Proxying;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Setup;
 

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using Holdfast.Acceptance.Cluster;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Values;
 using Xunit;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>The contract for atomic keys on the lab, over sockets.</summary>
 [Trait(TestRun.Trait, TestRun.Long)]
@@ -25,7 +25,7 @@ public sealed class AtomicKeyContractTests(AtomicKeyContractTests.TwoInstances i
     {
         private ClusterOnSockets _cluster = null!;
 
-        public CassandraSessionStore[] Stores { get; private set; } = [];
+        internal CassandraSessionStore[] Stores { get; private set; } = [];
 
         public async ValueTask InitializeAsync()
         {

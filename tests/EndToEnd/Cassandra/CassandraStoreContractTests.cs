@@ -1,10 +1,10 @@
-using Holdfast.Cql;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>The contract against a cluster on sockets.</summary>
 public abstract class CassandraStoreContractTests : EntryStoreContract
@@ -25,7 +25,7 @@ public abstract class CassandraStoreContractTests : EntryStoreContract
             $"TRUNCATE {Client.Keyspace}.\"values\"", ConsistencyLevel.One, TestContext.Current.CancellationToken);
         Assert.Equal((CqlOutcome.Success, null), (emptied.Outcome, emptied.Reason));
         emptied.Rows?.Dispose();
-        return store.Adapted;
+        return store.KasksTable;
     }
 
     protected override ValueTask CloseAsync() => _store?.DisposeAsync() ?? default;

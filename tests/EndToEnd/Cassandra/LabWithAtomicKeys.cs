@@ -21,7 +21,7 @@ public sealed class LabWithAtomicKeys : IAsyncLifetime
     internal async Task<long> CountAtomicKeysAsync(int database)
     {
         await using var store = (await _cluster!).OpenStore(new(["*"], Values.Glob.Matches));
-        var count = await store.Entries!.GetFeature<Sessions.ISlowListing>()!.CountAsync(database, default);
+        var count = await store.Entries!.Capabilities.SlowListing!.CountAsync(database, default);
         Assert.Null(count.Result.Reason);
         return count.Keys;
     }
@@ -30,8 +30,8 @@ public sealed class LabWithAtomicKeys : IAsyncLifetime
     internal async Task WriteLateAsync(string key, int database)
     {
         await using var store = (await _cluster!).OpenStore(new(["*"], Values.Glob.Matches));
-        var put = Sessions.Contract.EntryCalls.Put(Sessions.Contract.EntryCalls.Key(key, database), "late");
-        var late = store.Entries!.GetFeature<Sessions.IBackdatedWrites>()!;
+        var put = Storage.Contract.EntryCalls.Put(Storage.Contract.EntryCalls.Key(key, database), "late");
+        var late = store.Entries!.Capabilities.BackdatedWrites!;
         Assert.Null((await late.PutAsOfAsync(put, store.Entries.NowMs - 60_000, default)).Reason);
     }
 

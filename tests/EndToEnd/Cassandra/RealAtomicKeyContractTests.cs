@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
-using Holdfast.Cql;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>The contract of atomic keys on the <see cref="RealCassandra"/>, in tables of its own in the keyspace holdfast_test.</summary>
 [Trait(TestRun.Needs, TestRun.RealCluster)]

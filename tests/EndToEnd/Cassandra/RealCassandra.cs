@@ -1,10 +1,10 @@
 using System.Globalization;
-using Holdfast.Cql;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>The real cluster that HOLDFAST_TEST_CASSANDRA names. The same name with _PORT, _USERNAME, _PASSWORD and _CA gives the rest.</summary>
 internal static class RealCassandra

@@ -1,8 +1,8 @@
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
 using Xunit;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>
 /// The contract against a real Cassandra, where HOLDFAST_TEST_CASSANDRA names its hosts. It makes the keyspace holdfast_test there, with a

@@ -1,5 +1,5 @@
-using Holdfast.Cql;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Clients;
 using Holdfast.Lab.Simulation;
@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using SocketTransport = Holdfast.Lab.Transport.SocketTransport;
 
-namespace Holdfast.Cassandra.Tests;
+namespace Holdfast.Engines.Cassandra.Tests;
 
 /// <summary>The lab's six nodes with TLS, a password and the schema. They listen on loopback addresses and a port that no other test uses.</summary>
 public class SecureLab : IAsyncLifetime

@@ -1,8 +1,8 @@
 using System.Net;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Proxying;
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -73,7 +73,7 @@ public sealed class CommandLineTests : IDisposable
     [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_Kask_file_whose_certificates_are_missing_says_which_setting_names_them()
     {
-        var sample = RepositoryRoot.Combine("tests", "Unit", "Configuration", "kask-sample.yaml");
+        var sample = RepositoryRoot.Combine("tests", "Unit", "Program", "Configuration", "kask-sample.yaml");
 
         var (exitCode, _, error) = await HoldfastProcess.RunAsync(
             _folder.Path, ["serve", "--config", sample], ("HOLDFAST__TLS__CERT", ""), ("HOLDFAST__TLS__KEY", ""),

@@ -1,14 +1,14 @@
 using System.Globalization;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Testing.Incidents.Judging;
-using Holdfast.Testing.Incidents.Plans;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Judging;
 using Holdfast.Lab.Cluster.Membership;
 using Holdfast.Lab.Faults;
 using Holdfast.Lab.Simulation;
 using Holdfast.Lab.Transport;
+using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Testing.Incidents.Plans;
 using Microsoft.Extensions.Logging.Abstractions;
 using SocketTransport = Holdfast.Lab.Transport.SocketTransport;
 

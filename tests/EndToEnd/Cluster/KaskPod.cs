@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 
 namespace Holdfast.Acceptance.Cluster;
 

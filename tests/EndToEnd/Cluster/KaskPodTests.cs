@@ -1,5 +1,5 @@
 using System.Net;
-using Holdfast.Cassandra.Tests;
+using Holdfast.Engines.Cassandra.Tests;
 using Xunit;
 
 namespace Holdfast.Acceptance.Cluster;

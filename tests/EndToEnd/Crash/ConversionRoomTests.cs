@@ -1,6 +1,6 @@
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Backup;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -19,7 +19,7 @@ public sealed class ConversionRoomTests : IDisposable
         LoopMount.SkipUnlessPossible();
         using LoopMount disk = LoopMount.Make(_folder.FullName, mebibytes: 64);
         EmbeddedStoreOptions options = new() { Path = Path.Combine(disk.Folder, "data"), MinFreeBytes = 0 };
-        string backup = RepositoryRoot.Combine("tests", "Unit", "Embedded", "Files", "backup-of-0.1");
+        string backup = RepositoryRoot.Combine("tests", "Unit", "Engines", "Embedded", "Files", "backup-of-0.1");
         await StoreBackup.RestoreAsync(backup, options, CancellationToken.None);
         string ballast = disk.Fill();
 

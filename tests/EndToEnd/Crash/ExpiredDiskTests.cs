@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
-using Holdfast.Embedded;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Embedded;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

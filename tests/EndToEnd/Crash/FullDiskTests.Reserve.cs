@@ -1,4 +1,4 @@
-using Holdfast.Embedded;
+using Holdfast.Engines.Embedded;
 using Xunit;
 
 namespace Holdfast.Acceptance.Crash;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using Holdfast.Embedded;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

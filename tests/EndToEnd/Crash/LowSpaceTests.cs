@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using Holdfast.Embedded;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Holdfast.Sessions.Contract;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Acceptance.Expiry;

@@ -1,6 +1,6 @@
 using Holdfast.Acceptance.Postgres;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
+using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Backup;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

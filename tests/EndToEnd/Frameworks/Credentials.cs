@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Holdfast.Cql.Tests.Transport;
+using Holdfast.Engines.Cassandra.Cql.Tests.Transport;
 
 namespace Holdfast.Acceptance.Frameworks;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Redis.Comparison;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
 using static Holdfast.Acceptance.Move.Moves;
 using static Holdfast.Acceptance.Move.MovesOut;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Redis.Comparison;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
 using static Holdfast.Acceptance.Move.Moves;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Holdfast.Acceptance.Redis.Comparison;
-using Holdfast.Embedded;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static Holdfast.Acceptance.Move.Moves;

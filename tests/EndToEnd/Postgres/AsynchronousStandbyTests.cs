@@ -1,7 +1,7 @@
 using Holdfast.Acceptance.Move;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Postgres;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

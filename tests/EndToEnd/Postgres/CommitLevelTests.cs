@@ -1,6 +1,6 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

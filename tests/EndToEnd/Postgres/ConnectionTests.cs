@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Postgres;
-using Holdfast.Postgres.Connecting;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Engines.Postgres.Connecting;
+using Holdfast.Storage;
 using Npgsql;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 
@@ -160,7 +160,7 @@ public sealed class ConnectionTests : IAsyncLifetime
             TimeProvider.System
         );
 
-        await using Link link = await server.ConnectAsync(CancellationToken.None).WithinLimitAsync();
+        await using PostgresLink link = await server.ConnectAsync(CancellationToken.None).WithinLimitAsync();
 
         string? reached = null;
         await link.RunAsync(connection => Task.FromResult(reached = connection.Host), CancellationToken.None);

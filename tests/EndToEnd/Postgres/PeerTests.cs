@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Holdfast.Acceptance.Move;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

@@ -1,6 +1,6 @@
-using Holdfast.Postgres;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Acceptance.Postgres;

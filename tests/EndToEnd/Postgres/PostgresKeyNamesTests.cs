@@ -1,5 +1,5 @@
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Xunit;
 
 namespace Holdfast.Acceptance.Postgres;

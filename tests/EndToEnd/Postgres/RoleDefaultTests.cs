@@ -1,9 +1,9 @@
-using Holdfast.Postgres;
-using Holdfast.Postgres.Hosts;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Engines.Postgres.Hosts;
+using Holdfast.Storage;
 using Npgsql;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

@@ -1,10 +1,10 @@
 using Holdfast.Acceptance.GameDay.Stores;
 using Holdfast.Acceptance.Move;
 using Holdfast.Acceptance.Proxying;
-using Holdfast.Postgres;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

@@ -1,4 +1,4 @@
-using Holdfast.Postgres;
+using Holdfast.Engines.Postgres;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Acceptance.Postgres;

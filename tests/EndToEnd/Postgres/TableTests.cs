@@ -1,11 +1,11 @@
 using System.Globalization;
 using Holdfast.Acceptance.Crash;
-using Holdfast.Postgres;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

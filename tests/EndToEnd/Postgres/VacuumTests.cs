@@ -1,10 +1,10 @@
 using System.Globalization;
-using Holdfast.Postgres;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
 using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Acceptance.Postgres;
 

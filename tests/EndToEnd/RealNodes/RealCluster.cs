@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Transport;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

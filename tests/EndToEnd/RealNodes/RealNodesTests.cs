@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.RealNodes.Wikimedia;
-using Holdfast.Cassandra.Tests;
+using Holdfast.Engines.Cassandra.Tests;
 using Xunit;
 
 namespace Holdfast.Acceptance.RealNodes;

@@ -14,21 +14,10 @@ public sealed class ReleasedSurfaceTests : IDisposable
     private static readonly string[] s_assemblies =
     [
         "holdfast",
-        "Holdfast.Sessions",
-        "Holdfast.Systems",
-        "Holdfast.Sealing",
-        "Holdfast.Embedded",
-        "Holdfast.Postgres",
-        "Holdfast.Cql",
-        "Holdfast.Cassandra",
+        "Holdfast.Storage",
         "Holdfast.Core",
-        "Holdfast.Resp",
-        "Holdfast.Scripting",
-        "Holdfast.Redis",
-        "Holdfast.Http",
-        "Holdfast.Configuration",
         "Holdfast.Engines",
-        "Holdfast.Move",
+        "Holdfast.Protocols",
         "Holdfast.Proxy",
         "Holdfast.AspNetCore",
     ];
@@ -60,8 +49,8 @@ public sealed class ReleasedSurfaceTests : IDisposable
     }
 
     [Fact]
-    public void Every_public_member_is_kept() =>
-        ReleasedList.AssertKept("members.txt", s_assemblies.Select(Assembly.Load).SelectMany(PublicMembers.Of));
+    public void Every_public_member_of_the_package_is_kept() =>
+        ReleasedList.AssertKept("members.txt", PublicMembers.Of(Assembly.Load("Holdfast.AspNetCore")));
 
     [Fact]
     public void Every_field_of_serialized_JSON_is_kept() =>

@@ -1,10 +1,10 @@
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Acceptance.Postgres;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Embedded;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Embedded;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Transactions.Logouts;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

@@ -1,8 +1,8 @@
 using System.Text;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Simulation.Tests.Atomic;
 

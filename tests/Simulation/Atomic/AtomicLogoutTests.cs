@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Values;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Simulation.Tests.Atomic;
 
@@ -64,7 +64,7 @@ public sealed class AtomicLogoutTests
         Assert.Equal(StoreStatus.Ok, site.Await(there.Entries!.Commit(Put(s_key, "in"))));
         site.Run(1);
 
-        Assert.True(here.Entries!.MayLag);
+        Assert.True(here.Entries!.Traits.MayLag);
         Assert.Equal(StoreStatus.Ok, site.Await(here.Entries.Commit(new Change(ChangeKind.Delete, s_key, Condition.Absent))));
 
         site.Run(90);

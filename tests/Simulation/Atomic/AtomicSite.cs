@@ -1,6 +1,6 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Client;

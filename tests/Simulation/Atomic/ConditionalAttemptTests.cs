@@ -1,4 +1,4 @@
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Simulation.Tests.Requests;
 using Holdfast.Testing.Incidents.Judging;

@@ -1,10 +1,10 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Requests;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Xunit;
-using static Holdfast.Sessions.Contract.EntryCalls;
+using static Holdfast.Storage.Contract.EntryCalls;
 
 namespace Holdfast.Simulation.Tests.Atomic;
 
@@ -20,8 +20,8 @@ public sealed class PatternTests
         var store = site.Start("s:*");
 
         Assert.False(store.Entries!.IsPlainKey(s_key));
-        Assert.False(store.Entries.IsPlainKey(Key("other", database: 1)));
-        Assert.True(store.Entries.IsPlainKey(Key("other")));
+        Assert.False(store.Entries!.IsPlainKey(Key("other", database: 1)));
+        Assert.True(store.Entries!.IsPlainKey(Key("other")));
         Assert.Equal("", WarningsOf(store));
     }
 
@@ -37,8 +37,8 @@ public sealed class PatternTests
 
         site.CreateTables();
         site.Run(30);
-        Assert.False(store.Entries.IsPlainKey(s_key));
-        Assert.Equal("in", site.Await(store.Entries.Text(s_key)));
+        Assert.False(store.Entries!.IsPlainKey(s_key));
+        Assert.Equal("in", site.Await(store.Entries!.Text(s_key)));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class PatternTests
         site.Kill(lacking);
         var second = site.Start("s:*");
         TakeTurns(site, first, second, seconds: 60);
-        Assert.False(first.Entries.IsPlainKey(s_key) || second.Entries!.IsPlainKey(s_key));
+        Assert.False(first.Entries!.IsPlainKey(s_key) || second.Entries!.IsPlainKey(s_key));
         Assert.Equal("in", site.Await(second.Entries!.Text(Key("s:idle"))));
     }
 
@@ -86,7 +86,7 @@ public sealed class PatternTests
         site.Run(2);
 
         Assert.Equal(StoreStatus.NotFound, site.Await(store.GetAsync(s_key, default).AsTask()).Status);
-        Assert.Equal((null, null), (site.Await(store.Entries.Text(s_key)), site.Await(store.Entries.Text(ended))));
+        Assert.Equal((null, null), (site.Await(store.Entries!.Text(s_key)), site.Await(store.Entries.Text(ended))));
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class PatternTests
         Assert.True(store.Entries!.IsPlainKey(s_key));
         Assert.Contains("takes effect within 15 seconds", WarningsOf(store));
         site.Run(15);
-        Assert.Equal((false, ""), (store.Entries.IsPlainKey(s_key), WarningsOf(store)));
+        Assert.Equal((false, ""), (store.Entries!.IsPlainKey(s_key), WarningsOf(store)));
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class PatternTests
         Assert.True(store.Entries!.IsPlainKey(s_key) && usual.Entries!.IsPlainKey(s_key));
         Assert.Contains("takes effect within 45 seconds", WarningsOf(store));
         site.Run(6);
-        Assert.False(store.Entries.IsPlainKey(s_key) || usual.Entries!.IsPlainKey(s_key));
+        Assert.False(store.Entries!.IsPlainKey(s_key) || usual.Entries!.IsPlainKey(s_key));
     }
 
     [Fact]

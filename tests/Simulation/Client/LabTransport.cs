@@ -1,6 +1,6 @@
 using System.Net;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Simulation;
 using Holdfast.Lab.Transport.Memory;
 
@@ -18,7 +18,7 @@ internal sealed class LabTransport(MemoryNetwork network) : ITransport
 
     private sealed class Wire(Scheduler scheduler, ITransportHandler handler) : ITransportConnection, IMemoryClient
     {
-        private readonly OutputBuffer _output = new();
+        private readonly CqlOutput _output = new();
         private MemoryConnection? _connection;
         private bool _isOpen;
         private bool _isOver;

@@ -1,9 +1,9 @@
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
-using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Simulation;
+using Holdfast.Testing.Incidents.Judging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Protocol.Framing;
 using Holdfast.Lab.Simulation;
 
@@ -103,7 +103,7 @@ internal sealed class LyingSegments(ITransport honest, LyingTransport answers, R
             while (_framed && SegmentReader.TryMove(_segments, _envelopes));
         }
 
-        public bool TakeOutput(OutputBuffer output) => handler.TakeOutput(output);
+        public bool TakeOutput(CqlOutput output) => handler.TakeOutput(output);
 
         public void Closed(string reason) => handler.Closed(reason);
 

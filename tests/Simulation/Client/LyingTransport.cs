@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Simulation.Tests.Client;
@@ -115,7 +115,7 @@ internal sealed class LyingTransport(ITransport honest, Randomness random) : ITr
             }
         }
 
-        public bool TakeOutput(OutputBuffer output) => handler.TakeOutput(output);
+        public bool TakeOutput(CqlOutput output) => handler.TakeOutput(output);
 
         public void Closed(string reason) => handler.Closed(reason);
 

@@ -1,9 +1,9 @@
-using Holdfast.Testing.Incidents.Judging;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Clients;
 using Holdfast.Lab.Cql.Syntax;
+using Holdfast.Testing.Incidents.Judging;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Simulation.Tests.Client;

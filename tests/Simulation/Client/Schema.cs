@@ -1,4 +1,4 @@
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab;
 using Microsoft.Extensions.Logging.Abstractions;
 

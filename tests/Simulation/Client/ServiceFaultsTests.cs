@@ -1,4 +1,4 @@
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Client;

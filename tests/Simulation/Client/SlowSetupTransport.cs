@@ -1,6 +1,6 @@
 using System.Net;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Simulation.Tests.Client;
@@ -27,7 +27,7 @@ internal sealed class SlowSetupTransport(ITransport honest, Scheduler scheduler)
     private sealed class Actor(SlowSetupTransport transport, Scheduler scheduler, IPEndPoint node, ITransportHandler handler)
         : ITransportHandler
     {
-        private readonly OutputBuffer _taken = new();
+        private readonly CqlOutput _taken = new();
         private readonly Queue<byte[]> _due = new();
 
         public ITransportConnection? Wire { get; set; }
@@ -40,7 +40,7 @@ internal sealed class SlowSetupTransport(ITransport honest, Scheduler scheduler)
 
         public void Closed(string reason) => handler.Closed(reason);
 
-        public bool TakeOutput(OutputBuffer output)
+        public bool TakeOutput(CqlOutput output)
         {
             _taken.Clear();
             if (handler.TakeOutput(_taken))

@@ -1,5 +1,5 @@
-using Holdfast.Cql.Health;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra.Cql.Health;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Xunit;
 
@@ -72,7 +72,7 @@ public sealed class CanaryTests(ITestOutputHelper output)
         using WatchedSite site = new(5);
         string failing = site.Lab.Cluster.Nodes[0].Address.ToString();
         site.Lab.Fault("failing", "eqiad-1", "kind=write-timeout");
-        ISessionStore through = site.Stores[0].ThroughEach().Single(path => path.Address == failing).Sessions;
+        IEntryStore through = site.Stores[0].EntriesThroughEach().Single(path => path.Address == failing).Entries;
         for (int i = 0; i < 200; i++)
         {
             Assert.Equal(StoreStatus.Unavailable, site.Await(through.SetAsync(s_key, new([1]), new SessionTtl(60), CancellationToken.None)).Status);

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Cassandra;
+using Holdfast.Engines.Cassandra;
 using Holdfast.Lab.Simulation;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Xunit;
 

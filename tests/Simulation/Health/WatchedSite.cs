@@ -1,6 +1,6 @@
 using System.Globalization;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Health;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
@@ -51,7 +51,7 @@ internal sealed class WatchedSite : IDisposable
         MeasuredMeters meters = Meters();
         string name = string.Create(CultureInfo.InvariantCulture, $"instance-{instance}");
         CassandraSessionStore store = Stores[instance];
-        _ = new SentinelSessions(store.Adapted, new(TimeSpan.FromSeconds(10), store.EntriesThroughEach, new CheckKeys(name), meters, Lab.Time, Logger(name)))
+        _ = new SentinelSessions(store.KasksTable, new(TimeSpan.FromSeconds(10), store.EntriesThroughEach, new CheckKeys(name), meters, Lab.Time, Logger(name)))
             .RunAsync(_stopping.Token);
         return meters;
     }

@@ -1,4 +1,4 @@
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Simulation.Tests.Sites;
 
 namespace Holdfast.Simulation.Tests.Incidents;

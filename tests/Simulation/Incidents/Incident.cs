@@ -1,6 +1,6 @@
-using Holdfast.Cql;
-using Holdfast.Testing.Incidents.Plans;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Sites;
+using Holdfast.Testing.Incidents.Plans;
 
 namespace Holdfast.Simulation.Tests.Incidents;
 

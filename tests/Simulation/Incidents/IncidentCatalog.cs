@@ -1,7 +1,7 @@
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Lab.Cluster.Coordination;
-using Holdfast.Testing.Incidents.Plans;
 using Holdfast.Simulation.Tests.Sites;
+using Holdfast.Testing.Incidents.Plans;
 
 namespace Holdfast.Simulation.Tests.Incidents;
 

@@ -1,10 +1,10 @@
 using System.Text;
-using Holdfast.Cql;
 using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Engines.Features;
-using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Health;
 using Holdfast.Simulation.Tests.Requests;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Maintenance;

@@ -1,6 +1,5 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
 using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Engines.Features;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Judging;

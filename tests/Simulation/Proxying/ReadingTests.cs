@@ -1,8 +1,8 @@
 using System.Text;
 using Holdfast.Limiting;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Connections;
-using Holdfast.Resp.Protocol;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Connections;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Holdfast.Threading;
 using Xunit;

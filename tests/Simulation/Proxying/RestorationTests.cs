@@ -243,7 +243,8 @@ public sealed class RestorationTests : IDisposable
                 site.Instances[0].Start();
                 site.Instances[0].Route.Capabilities = new()
                 {
-                    WhyUnsupported = (key, need) => Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true),
+                    WhyUnsupported = (key, need) =>
+                        Holdfast.Engines.Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true),
                 };
 
                 await redis.ExpectAsync(beginsTransaction ? ["SET web:a 1 -> -NODB", "EXEC -> -EXECABORT"] : []);

@@ -1,5 +1,5 @@
-using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Proxying.World;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Proxying;

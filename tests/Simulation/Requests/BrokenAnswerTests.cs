@@ -1,7 +1,7 @@
 using System.Net;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
-using Holdfast.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
 using Holdfast.Simulation.Tests.Client;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

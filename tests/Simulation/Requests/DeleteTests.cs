@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Net;
-using Holdfast.Cassandra;
-using Holdfast.Cql.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

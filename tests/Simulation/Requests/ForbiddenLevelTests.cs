@@ -1,7 +1,7 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -19,7 +19,7 @@ public sealed class ForbiddenLevelTests
 
         for (int i = 0; i < 20; i++)
         {
-            Assert.Equal(WriteResult.Ok, Delete(site, site.Store!));
+            Assert.Equal(WriteResult.Ok, Delete(site, site.Store!.KasksTable));
             site.Run(7);
         }
 
@@ -33,7 +33,7 @@ public sealed class ForbiddenLevelTests
     {
         using RequestSite site = Forbidding(new CassandraStoreOptions());
 
-        Assert.All(site.Store!.ThroughEach(), one => Assert.Equal(WriteResult.Ok, Delete(site, one.Sessions)));
+        Assert.All(site.Store!.EntriesThroughEach(), one => Assert.Equal(WriteResult.Ok, Delete(site, one.Entries)));
         Assert.Single(site.Store.Warnings, warning =>
             warning.Text.Contains("EACH_QUORUM is forbidden", StringComparison.Ordinal)
         );
@@ -44,7 +44,10 @@ public sealed class ForbiddenLevelTests
     {
         using RequestSite site = Forbidding(new CassandraStoreOptions { DeleteFallback = false });
 
-        Assert.Equal(WriteResult.Unavailable("refused by Cassandra: EACH_QUORUM is forbidden"), Delete(site, site.Store!));
+        Assert.Equal(
+            WriteResult.Unavailable("refused by Cassandra: EACH_QUORUM is forbidden"),
+            Delete(site, site.Store!.KasksTable)
+        );
     }
 
     private static RequestSite Forbidding(CassandraStoreOptions options)
@@ -55,6 +58,6 @@ public sealed class ForbiddenLevelTests
         return site;
     }
 
-    private static WriteResult Delete(RequestSite site, ISessionStore store) =>
+    private static WriteResult Delete(RequestSite site, IEntryStore store) =>
         site.Await(store.DeleteAsync(s_key, CancellationToken.None).AsTask()).Result;
 }

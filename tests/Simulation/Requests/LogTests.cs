@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Holdfast.Cassandra;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -85,7 +85,7 @@ public sealed class LogTests(ITestOutputHelper output)
         using RequestSite site = new(store: new CassandraStoreOptions
         {
             DefaultTtl = new SessionTtl(hours * 60 * 60),
-            GetConsistency = Cql.ConsistencyLevel.LocalOne,
+            GetConsistency = Holdfast.Engines.Cassandra.Cql.ConsistencyLevel.LocalOne,
         });
 
         Assert.Equal(isLogged, site.Log.Any(line => line.Contains(" Warning Hints: Cassandra keeps deletes for 3 h ", StringComparison.Ordinal)));

@@ -1,6 +1,6 @@
 using System.Net;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Tests.Health;
 using Xunit;
 

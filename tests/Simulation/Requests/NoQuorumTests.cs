@@ -1,7 +1,7 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Storage;
 using Holdfast.Testing.Incidents.Judging;
 using Xunit;
 

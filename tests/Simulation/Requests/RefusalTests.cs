@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Net;
-using Holdfast.Cassandra;
-using Holdfast.Cql.Health;
-using Holdfast.Cql.Protocol;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql.Health;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

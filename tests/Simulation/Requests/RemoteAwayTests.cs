@@ -1,7 +1,7 @@
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Simulation.Tests.Health;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -48,7 +48,7 @@ public sealed class RemoteAwayTests
             site.Lab.Fault("cut-dc", "codfw", "for=2s");
             site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask());
             site.Run(healthySeconds);
-            site.Await(site.Store.DeleteAsync(s_deleted, CancellationToken.None).AsTask());
+            site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask());
         }
 
         Assert.Equal(2, site.Store!.DeletesLocalOnly);
@@ -63,7 +63,7 @@ public sealed class RemoteAwayTests
 
         Assert.Equal(WriteResult.Ok, site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask()).Result);
 
-        Assert.Equal(0, site.Store.DeletesLocalOnly);
+        Assert.Equal(0, site.Store!.DeletesLocalOnly);
         Assert.DoesNotContain(site.Log, line => line.Contains("only the local data centre", StringComparison.Ordinal));
     }
 
@@ -74,7 +74,7 @@ public sealed class RemoteAwayTests
         site.Lab.Fault("cut-dc", "codfw");
 
         Assert.Equal(StoreStatus.Unavailable, site.Await(site.Store!.DeleteAsync(s_deleted, CancellationToken.None).AsTask()).Result.Status);
-        Assert.Equal(0, site.Store.DeletesLocalOnly);
+        Assert.Equal(0, site.Store!.DeletesLocalOnly);
     }
 
     private static void Set(WatchedSite site, CassandraSessionStore store, SessionKey key) =>

@@ -1,14 +1,14 @@
 using System.Diagnostics.Metrics;
 using System.Net;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
-using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cql.Planning;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Simulation.Tests.Sites;
+using Holdfast.Testing.Incidents.Judging;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

@@ -1,8 +1,8 @@
 using System.Net;
-using Holdfast.Cql;
-using Holdfast.Cql.Health;
-using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Testing.Incidents.Judging;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
-using Holdfast.Cql;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -64,7 +64,7 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
 
     private sealed class Actor(ScriptedTransport transport, IPEndPoint node, ITransportHandler handler) : ITransportHandler
     {
-        private readonly OutputBuffer _requests = new();
+        private readonly CqlOutput _requests = new();
         private bool _isOver;
 
         public ITransportConnection? Wire { get; set; }
@@ -87,7 +87,7 @@ internal sealed class ScriptedTransport(ITransport honest, Scheduler scheduler) 
             handler.Closed(reason);
         }
 
-        public bool TakeOutput(OutputBuffer output)
+        public bool TakeOutput(CqlOutput output)
         {
             _requests.Clear();
             if (!handler.TakeOutput(_requests))

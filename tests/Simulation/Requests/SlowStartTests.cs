@@ -1,11 +1,11 @@
 using System.Net;
-using Holdfast.Cassandra;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab;
-using Holdfast.Sessions;
 using Holdfast.Simulation.Tests.Atomic;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -58,6 +58,6 @@ public sealed class SlowStartTests
 
         public void Closed(string reason) => handler.Closed(reason);
 
-        public bool TakeOutput(OutputBuffer output) => _isOver && handler.TakeOutput(output);
+        public bool TakeOutput(CqlOutput output) => _isOver && handler.TakeOutput(output);
     }
 }

@@ -1,5 +1,5 @@
 using System.Net;
-using Holdfast.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -136,7 +136,10 @@ public sealed class StallTests(ITestOutputHelper output)
 
         var burst = Enumerable.Range(0, 1_500).Select(key => key % 2 == 0 ? site.Ask(key) : site.Write(key, version: 1)).ToList();
 
-        Assert.Equal(0, burst.Count(request => site.Await(request).Result.Outcome != Cql.CqlOutcome.Success));
+        Assert.Equal(
+            0,
+            burst.Count(request => site.Await(request).Result.Outcome != Holdfast.Engines.Cassandra.Cql.CqlOutcome.Success)
+        );
     }
 
     [Fact]

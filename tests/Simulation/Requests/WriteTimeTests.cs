@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Sessions;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Requests;
@@ -24,7 +24,7 @@ public sealed class WriteTimeTests
         Assert.Equal(StoreStatus.Ok, site.Await(site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
         WriteAhead(site, written + 900); // a renewal that read the value before the delete
 
-        Assert.Equal(StoreStatus.NotFound, site.Await(site.Store.GetAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
+        Assert.Equal(StoreStatus.NotFound, site.Await(site.Store!.GetAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
     }
 
     [Fact]
@@ -57,9 +57,9 @@ public sealed class WriteTimeTests
             writes.Add(site.Store!.SetAsync(s_key, new([2]), new SessionTtl(60), CancellationToken.None).AsTask());
             _ = request switch
             {
-                "read" => (Task)site.Store.GetAsync(s_key, CancellationToken.None).AsTask(),
-                "renew" => site.Store.TouchAsync(s_key, new SessionTtl(1_000), CancellationToken.None).AsTask(),
-                _ => site.Store.DeleteAsync(s_key, CancellationToken.None).AsTask(),
+                "read" => (Task)site.Store!.GetAsync(s_key, CancellationToken.None).AsTask(),
+                "renew" => site.Store!.TouchAsync(s_key, new SessionTtl(1_000), CancellationToken.None).AsTask(),
+                _ => site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask(),
             };
             site.Run(0.000_2);
         }
@@ -76,9 +76,9 @@ public sealed class WriteTimeTests
         WriteAhead(site, secondsAhead: 5);
 
         site.Await(site.Store!.DeleteAsync(s_key, CancellationToken.None).AsTask());
-        site.Await(site.Store.SetAsync(s_key, new([2]), new SessionTtl(60), CancellationToken.None).AsTask());
+        site.Await(site.Store!.SetAsync(s_key, new([2]), new SessionTtl(60), CancellationToken.None).AsTask());
 
-        Assert.Equal(StoreStatus.Ok, site.Await(site.Store.GetAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
+        Assert.Equal(StoreStatus.Ok, site.Await(site.Store!.GetAsync(s_key, CancellationToken.None).AsTask()).Result.Status);
     }
 
     private static StoreStatus Touch(RequestSite site) =>

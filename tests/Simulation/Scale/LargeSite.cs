@@ -1,10 +1,10 @@
 using System.Net;
-using Holdfast.Cql;
-using Holdfast.Cql.Coordinators;
-using Holdfast.Cql.Health;
-using Holdfast.Testing.Incidents.Plans;
+using Holdfast.Engines.Cassandra.Cql;
+using Holdfast.Engines.Cassandra.Cql.Coordinators;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Sites;
+using Holdfast.Testing.Incidents.Plans;
 
 namespace Holdfast.Simulation.Tests.Scale;
 

@@ -1,9 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
-using Holdfast.Testing.Incidents.Judging;
-using Holdfast.Testing.Incidents.Plans;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Lab;
 using Holdfast.Lab.Cluster;
 using Holdfast.Lab.Cluster.Judging;
@@ -11,6 +9,8 @@ using Holdfast.Lab.Cluster.Topology;
 using Holdfast.Lab.Cql.Planning;
 using Holdfast.Lab.Simulation;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Testing.Incidents.Judging;
+using Holdfast.Testing.Incidents.Plans;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Simulation.Tests.Sites;

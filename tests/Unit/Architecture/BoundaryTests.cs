@@ -7,26 +7,20 @@ namespace Holdfast.Tests.Architecture;
 /// <remarks>A namespace is found in a <c>using</c>, and also before a type, where "Holdfast." can be left out.</remarks>
 public sealed class BoundaryTests
 {
-    private const string Engines = "Holdfast.Engines/";
-    private const string Configuration = "Holdfast.Configuration/";
+    private const string Configuration = "Holdfast/Configuration/";
 
     private static readonly Dictionary<string, Rule> s_rules = new()
     {
         ["only the choice of the engine asks which one it is"] = new(
-            ["Holdfast/", Engines],
+            ["Holdfast/"],
             @"\bStorageEngine\b|\bStorage\b\W+Engine\b|(?i:engine)\.(Name|GetType\(\)) *(==|!=|is\b|switch\b)",
-            Except: [Engines + "EngineChoice.cs"]
+            Except: [Configuration]
         ),
         ["the program names no engine's class or settings"] = new(
             ["Holdfast/"],
-            @"\b(?!IEngine\b|StorageEngine\b)[A-Z]\w*Engine\b|\bEngines\.(?!Features\b)[A-Z]|(?i:options)\.(Cassandra|Storage)\b"
-        ),
-
-        // StringEntries is the store of an old Holdfast, and has the rules of that.
-        ["the program asks a store for its needs, and knows no plain key"] = new(
-            ["Holdfast"],
-            @"\bIsPlain(Key|Name)?\b|\bPlainEntryStore\b|\bISessionStore\b|\bGetFeature\b|\bKeepsDefaultLife\b|(?<!Traits)\.May(Lag|ReadUnconfirmed)\b",
-            Except: ["Holdfast.Move/Old/StringEntries.cs"]
+            @"\b(?!IEngine\b|StorageEngine\b)[A-Z]\w*Engine\b|\bEngines\.(?!Features\b)[A-Z]|(?i:options)\.(Cassandra|Storage)\b",
+            // StorageChange looks for an embedded store that another engine has replaced.
+            Except: [Configuration, "Holdfast/Hosting/StorageChange.cs"]
         ),
 
         ["only the table of record families builds a hidden key"] = new(["Holdfast"], @"\\0holdfast"),
@@ -34,7 +28,7 @@ public sealed class BoundaryTests
         ["only the probe asks whether the storage can serve"] = new(
             ["Holdfast"],
             @"\.CheckHealthAsync\(",
-            Except: ["Holdfast.Core/Health/StorageProbe.cs", "Holdfast.Move/MovingStore.cs"]
+            Except: ["Holdfast.Core/Health/StorageProbe.cs", "Holdfast/Move/MovingStore.cs"]
         ),
 
         ["pages know no transaction"] = new(["Holdfast.Core/Pages/", "Holdfast.Core/Values/"], @"\bTransactions\b"),
@@ -47,11 +41,11 @@ public sealed class BoundaryTests
             @"Repair|Lease|_lease|Remote"
         ),
 
-        // Holdfast.Configuration and Cli/ describe the settings and options of each engine.
+        // Configuration/ and Cli/ describe the settings and options of each engine.
         ["only a store says what it cannot do"] = new(
             ["Holdfast"],
             @"""[^""]*(Kask's|(?i:cassandra)|PostgreSQL|RocksDB|atomic.keys|nodetool)",
-            Except: [Engines, Configuration, "Holdfast/Cli/"]
+            Except: [Configuration, "Holdfast/Cli/"]
         ),
     };
 
@@ -80,13 +74,11 @@ public sealed class BoundaryTests
     [InlineData("Holdfast/Admin/A.cs", "if (engine.Name == \"Cassandra\")")]
     [InlineData("Holdfast/Admin/A.cs", "using Holdfast.Engines.Cassandra;")]
     [InlineData("Holdfast/Hosting/A.cs", "if (_options.Cassandra is not null)")]
-    [InlineData("Holdfast.Engines/Embedded/A.cs", "if (kind == StorageEngine.Embedded)")]
-    [InlineData("Holdfast.Redis/Commands/A.cs", "if (store.IsPlainKey(key))")]
-    [InlineData("Holdfast.Core/Health/A.cs", "ISessionStore store,")]
-    [InlineData("Holdfast.Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
-    [InlineData("Holdfast.Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
-    [InlineData("Holdfast.Move/A.cs", "new(\"\\0holdfast-new\"u8.ToArray())")]
-    [InlineData("Holdfast.Engines/A.cs", "await Store.CheckHealthAsync(token);")]
+    [InlineData("Holdfast/Cli/A.cs", "if (kind == StorageEngine.Embedded)")]
+    [InlineData("Holdfast.Protocols/Redis/Commands/A.cs", "throw Refuse($\"Kask's table cannot serve {name}\");")]
+    [InlineData("Holdfast/Move/A.cs", "return \"Add a pattern to cassandra.atomic_keys.\";")]
+    [InlineData("Holdfast/Move/A.cs", "new(\"\\0holdfast-new\"u8.ToArray())")]
+    [InlineData("Holdfast/Admin/A.cs", "await Store.CheckHealthAsync(token);")]
     [InlineData("Holdfast.Core/Pages/A.cs", "using Holdfast.Transactions.Running;")]
     [InlineData("Holdfast.Core/Transactions/Running/A.cs", "await service.Repaired.CheckAsync(key);")]
     public void A_violation_is_found(string file, string line) =>

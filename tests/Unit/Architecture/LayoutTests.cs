@@ -9,31 +9,14 @@ public sealed class LayoutTests
     /// <summary>What each project of src/ may reference. A new project finds its place here first.</summary>
     private static readonly Dictionary<string, string[]> s_mayReference = new(StringComparer.Ordinal)
     {
-        ["Holdfast.Sessions"] = [],
-        ["Holdfast.Systems"] = [],
-        ["Holdfast.Sealing"] = ["Holdfast.Sessions"],
-        ["Holdfast.Embedded"] = ["Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Sealing"],
-        ["Holdfast.Postgres"] = ["Holdfast.Sessions", "Holdfast.Sealing"],
-        ["Holdfast.Cql"] = ["Holdfast.Systems"],
-        ["Holdfast.Cassandra"] = ["Holdfast.Sessions", "Holdfast.Cql"],
-        ["Holdfast.Aspire"] = [],
+        ["Holdfast.Storage"] = [],
+        ["Holdfast.Core"] = ["Holdfast.Storage"],
+        ["Holdfast.Engines"] = ["Holdfast.Core"],
+        ["Holdfast.Protocols"] = ["Holdfast.Core"],
+        ["Holdfast.Proxy"] = ["Holdfast.Protocols"],
+        ["Holdfast"] = ["Holdfast.Engines", "Holdfast.Protocols", "Holdfast.Proxy"],
         ["Holdfast.AspNetCore"] = [],
-        ["Holdfast.Core"] = ["Holdfast.Sealing", "Holdfast.Sessions", "Holdfast.Systems"],
-        ["Holdfast.Resp"] = ["Holdfast.Core"],
-        ["Holdfast.Scripting"] = ["Holdfast.Core"],
-        ["Holdfast.Redis"] = ["Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting"],
-        ["Holdfast.Http"] = ["Holdfast.Core"],
-        ["Holdfast.Configuration"] = ["Holdfast.Core", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cql"],
-        ["Holdfast.Engines"] = ["Holdfast.Core", "Holdfast.Configuration", "Holdfast.Embedded", "Holdfast.Postgres", "Holdfast.Cassandra"],
-        ["Holdfast.Move"] = ["Holdfast.Core", "Holdfast.Resp"],
-        ["Holdfast.Move.Checks"] = ["Holdfast.Move", "Holdfast.Redis", "Holdfast.Configuration"],
-        ["Holdfast.Users"] = ["Holdfast.Core"],
-        ["Holdfast.Proxy"] = ["Holdfast.Core", "Holdfast.Resp"],
-        ["Holdfast"] =
-        [
-            "Holdfast.Sessions", "Holdfast.Systems", "Holdfast.Core", "Holdfast.Resp", "Holdfast.Scripting", "Holdfast.Redis", "Holdfast.Http",
-            "Holdfast.Move", "Holdfast.Move.Checks", "Holdfast.Users", "Holdfast.Proxy", "Holdfast.Configuration", "Holdfast.Engines",
-        ],
+        ["Holdfast.Aspire"] = [],
     };
 
     [Fact]
@@ -50,17 +33,11 @@ public sealed class LayoutTests
     }
 
     [Fact]
-    public void Sessions_need_no_package_either() =>
-        Assert.Empty(Load("src/Holdfast.Sessions/Holdfast.Sessions.csproj").Descendants("PackageReference"));
-
-    [Fact]
-    public void Of_the_parts_only_the_HTTP_listener_knows_the_web_server() => Assert.Equal(
-        ["src/Holdfast.AspNetCore/Holdfast.AspNetCore.csproj", "src/Holdfast.Http/Holdfast.Http.csproj"], // the first is no part of the server
-        SourceTree.Files("src", "Holdfast.*.csproj").Where(project => Load(project).Descendants("FrameworkReference").Any()).Order(StringComparer.Ordinal));
-
-    [Fact]
-    public void The_program_sees_only_the_projects_that_it_names() =>
-        Assert.Equal("true", Load("src/Holdfast/Holdfast.csproj").Descendants("DisableTransitiveProjectReferences").Single().Value);
+    public void Only_tests_see_the_internals_of_a_project() => Assert.Subset(
+        SourceTree.Files("tests", "*.csproj").Select(Name).ToHashSet(),
+        SourceTree.Files("src", "*.csproj").Concat(SourceTree.Files("src", "*.props"))
+            .SelectMany(project => Load(project).Descendants("InternalsVisibleTo"))
+            .Select(friend => friend.Attribute("Include")!.Value).ToHashSet());
 
     [Fact]
     public void The_lab_knows_nothing_of_the_product()

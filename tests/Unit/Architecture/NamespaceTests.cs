@@ -41,15 +41,7 @@ public sealed partial class NamespaceTests
     [Theory]
     [InlineData("Program", "Holdfast.Tests")]
     [InlineData("Core", "Holdfast.Tests")]
-    [InlineData("Scripting", "Holdfast.Tests.Scripting")]
-    [InlineData("Redis", "Holdfast.Tests.Redis")]
-    [InlineData("Http", "Holdfast.Tests.Http")]
-    [InlineData("Configuration", "Holdfast.Tests.Configuration")]
-    [InlineData("Engines", "Holdfast.Tests.Engines")]
-    [InlineData("Resp", "Holdfast.Tests.Resp")]
-    [InlineData("Move", "Holdfast.Tests.Move")]
-    [InlineData("Move.Checks", "Holdfast.Tests.Move.Checks")]
-    [InlineData("Users", "Holdfast.Tests.Users")]
+    [InlineData("Protocols", "Holdfast.Tests")]
     [InlineData("Proxy", "Holdfast.Tests.Proxy")]
     public void The_unit_tests_mirror_their_project(string part, string rootNamespace)
     {
@@ -69,7 +61,7 @@ public sealed partial class NamespaceTests
     public void Inside_the_program_no_two_namespaces_need_each_other() => Assert.All(SourceTree.Program, project => Assert.Empty(Cycles(project)));
 
     [Fact]
-    public void Inside_the_embedded_store_no_two_namespaces_need_each_other() => Assert.Empty(Cycles("src/Holdfast.Embedded"));
+    public void Inside_the_embedded_store_no_two_namespaces_need_each_other() => Assert.Empty(Cycles("src/Holdfast.Engines/Embedded"));
 
     /// <summary>Each pair of namespaces that can reach one another. A namespace sees those around it without saying so.</summary>
     private static List<string> Cycles(string folder)

@@ -5,12 +5,8 @@ internal static class SourceTree
 {
     private static readonly string[] s_builds = ["bin", "obj", "artifacts", "TestResults", "holdfast-data", "holdfast-data-events", "node_modules"];
 
-    /// <summary>The folders of the projects that make up the program, without those of the stores.</summary>
-    public static IReadOnlyList<string> Program { get; } =
-    [
-        "src/Holdfast", "src/Holdfast.Configuration", "src/Holdfast.Engines", "src/Holdfast.Http", "src/Holdfast.Redis", "src/Holdfast.Scripting",
-        "src/Holdfast.Move", "src/Holdfast.Users", "src/Holdfast.Proxy", "src/Holdfast.Resp", "src/Holdfast.Core",
-    ];
+    /// <summary>The folders of the projects that make up the program, without the stores and their contract.</summary>
+    public static IReadOnlyList<string> Program { get; } = ["src/Holdfast", "src/Holdfast.Core", "src/Holdfast.Protocols", "src/Holdfast.Proxy"];
 
     /// <summary>Files below a folder of the root (all of it for an empty name), as paths from the root with slashes.</summary>
     public static IEnumerable<string> Files(string folder, string pattern)

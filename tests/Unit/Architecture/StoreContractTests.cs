@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Holdfast.Hosting;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Tests.Architecture;

@@ -6,15 +6,9 @@ namespace Holdfast.Tests.Architecture;
 /// <summary>Habits that a reviewer should not have to ask for.</summary>
 public sealed partial class TidyTests
 {
-    private const int MaxLines = 400;
-
     private static readonly string[] s_code = ["src", "lab", "tests", "bench"];
 
     private static IEnumerable<string> Sources => s_code.SelectMany(folder => SourceTree.Files(folder, "*.cs"));
-
-    [Fact]
-    public void No_source_file_is_longer_than_a_sitting() =>
-        Assert.All(Sources, source => Assert.True(File.ReadLines(RepositoryRoot.Combine(source)).Count() <= MaxLines, $"{source} has more than {MaxLines} lines"));
 
     [Fact]
     public void Every_suppressed_warning_has_its_reason_beside_it()

@@ -1,5 +1,5 @@
-using Holdfast.Embedded.Backup;
-using Holdfast.Embedded.Tests;
+using Holdfast.Engines.Embedded.Backup;
+using Holdfast.Engines.Embedded.Tests;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

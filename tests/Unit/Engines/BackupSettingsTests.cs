@@ -1,10 +1,8 @@
 using System.Text;
 using Holdfast.Cli;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Backup;
-using Holdfast.Engines;
 using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Hosting;
 using Holdfast.Tests.Redis;
 using Microsoft.Extensions.Logging.Abstractions;

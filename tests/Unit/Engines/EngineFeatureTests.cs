@@ -7,7 +7,7 @@ using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Engines.Features;
 using Holdfast.Hosting;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Http;
 using Xunit;
 

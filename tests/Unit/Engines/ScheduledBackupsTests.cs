@@ -1,5 +1,5 @@
-using Holdfast.Embedded.Backup;
 using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Backup;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,6 +1,6 @@
 using Holdfast.Engines.Features;
 using Holdfast.Engines.Postgres;
-using Holdfast.Postgres.Hosts;
+using Holdfast.Engines.Postgres.Hosts;
 using Xunit;
 
 namespace Holdfast.Tests.Engines;

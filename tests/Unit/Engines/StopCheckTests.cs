@@ -1,5 +1,5 @@
-using Holdfast.Cql.Health;
 using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Features;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Observing;
-using Holdfast.Resp.Proxying;
+using Holdfast.Protocols.Resp.Proxying;
 using Xunit;
 
 namespace Holdfast.Tests.Proxy;

@@ -1,7 +1,7 @@
+using Holdfast.Protocols.Redis.Commands;
+using Holdfast.Protocols.Resp.Commands;
+using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Proxy.Relaying;
-using Holdfast.Redis.Commands;
-using Holdfast.Resp.Commands;
-using Holdfast.Resp.Protocol;
 using Xunit;
 
 namespace Holdfast.Tests.Proxy;
@@ -50,12 +50,12 @@ public sealed class RepeatRuleTests
 
     private static string Judge(string pipeline, bool repeatsWrites)
     {
-        Request[] requests =
+        RelayedCommand[] requests =
         [
             .. pipeline
                 .Split(", ")
                 .Select(command => Arguments.Of(command.Split(' ')))
-                .Select(arguments => new Request(CommandTable.Find(arguments[0].Span), arguments) { IsInDoubt = true }),
+                .Select(arguments => new RelayedCommand(CommandTable.Find(arguments[0].Span), arguments) { IsInDoubt = true }),
         ];
         RepeatRule.Apply(requests, queued: null, repeatsWrites);
         return string.Concat(

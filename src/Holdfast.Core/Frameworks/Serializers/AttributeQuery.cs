@@ -1,7 +1,7 @@
 namespace Holdfast.Frameworks.Serializers;
 
 /// <summary>Whether a session is one that a search asks for. Of several answers, the highest holds.</summary>
-internal enum Fit
+public enum Fit
 {
     No,
     Unknown,
@@ -10,7 +10,7 @@ internal enum Fit
 
 /// <summary>The question of <c>sessions end --attribute NAME=VALUE</c>. This class does no I/O.</summary>
 /// <param name="Name">A path with dots, from the top of the session.</param>
-internal sealed record AttributeQuery(string Name, string Value)
+public sealed record AttributeQuery(string Name, string Value)
 {
     /// <summary>This name also means the attribute in which the framework itself keeps the user.</summary>
     public const string User = "user";

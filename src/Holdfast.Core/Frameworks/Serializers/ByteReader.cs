@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Holdfast.Frameworks.Serializers;
 
 /// <summary>Reads a stored value from its start, within a budget. Each method throws a <see cref="FormatException"/> if it cannot.</summary>
-internal sealed class ByteReader(ReadOnlyMemory<byte> bytes, ReadBudget budget)
+public sealed class ByteReader(ReadOnlyMemory<byte> bytes, ReadBudget budget)
 {
     /// <param name="outer">The reader of the value that contains this one. Without it, the value gets its own budget.</param>
     public ByteReader(ReadOnlyMemory<byte> bytes, ByteReader? outer = null)

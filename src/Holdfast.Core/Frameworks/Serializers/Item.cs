@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Holdfast.Frameworks.Serializers;
 
-internal enum ItemKind
+public enum ItemKind
 {
     Null,
 
@@ -23,7 +23,7 @@ internal enum ItemKind
 /// A reference to an earlier part is that same item, so items can form a circle, or a chain of any length. Many members can
 /// also share one long name or text. Code that walks items must therefore limit its steps, and copy no text for each member.
 /// </remarks>
-internal sealed class Item(ItemKind kind, string? text = null)
+public sealed class Item(ItemKind kind, string? text = null)
 {
     public ItemKind Kind { get; set; } = kind;
 

@@ -5,7 +5,7 @@ namespace Holdfast.Frameworks.Serializers;
 /// Any client chooses what the readers see. So all fields of a hash, all serializers that are tried, values within values and
 /// inflated bytes share one budget. Its unit is about one allocated byte. Once it is spent, each further read fails.
 /// </remarks>
-internal sealed class ReadBudget(long storedBytes)
+public sealed class ReadBudget(long storedBytes)
 {
     /// <summary>The price of one item without its text: the object, its name, and its place in a list.</summary>
     public const int PerItem = 128;

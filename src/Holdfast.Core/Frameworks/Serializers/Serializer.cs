@@ -6,7 +6,7 @@ namespace Holdfast.Frameworks.Serializers;
 /// <summary>A format in which frameworks store their sessions.</summary>
 /// <param name="Name">For the manual.</param>
 /// <param name="Read">Returns null if the value begins as another format does. It throws a <see cref="FormatException"/> if it cannot go on.</param>
-internal sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
+public sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
 {
     public static Serializer Json { get; } = new("JSON", JsonItems.Read);
 

@@ -5,7 +5,7 @@ namespace Holdfast.Frameworks.Serializers;
 /// <summary>An attribute that has a user's id, or an object with it.</summary>
 /// <param name="Name">A path with dots. A star at the end of a part stands for any rest of a name.</param>
 /// <param name="IdPaths">Where the id is, if the attribute is an object or a list. Without any, it is the member <c>id</c>.</param>
-internal sealed record IdAttribute(string Name, params string[] IdPaths)
+public sealed record IdAttribute(string Name, params string[] IdPaths)
 {
     /// <summary>True for the login of another table, such as that of admins. The same id may be another person there.</summary>
     public bool IsOfOtherUsers { get; init; }
@@ -13,7 +13,7 @@ internal sealed record IdAttribute(string Name, params string[] IdPaths)
 
 /// <summary>How a framework stores the attributes of a session.</summary>
 /// <param name="serializers">Those that its settings can choose, the default first.</param>
-internal sealed class SessionFormat(params Serializer[] serializers)
+public sealed class SessionFormat(params Serializer[] serializers)
 {
     public IReadOnlyList<Serializer> Serializers => serializers;
 

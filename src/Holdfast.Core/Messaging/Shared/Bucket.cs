@@ -3,7 +3,7 @@ using System.Numerics;
 namespace Holdfast.Messaging.Shared;
 
 /// <summary>A part of one instance's topics, each with its number of subscribers. A new subscription rewrites only its own part.</summary>
-internal sealed class Bucket(Dictionary<Topic, int> subscribers)
+public sealed class Bucket(Dictionary<Topic, int> subscribers)
 {
     public const int Count = 32;
 

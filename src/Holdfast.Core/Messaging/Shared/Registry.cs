@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging.Shared;
 

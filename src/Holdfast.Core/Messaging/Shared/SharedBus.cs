@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Messaging.Shared;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Messaging.Shared;
 

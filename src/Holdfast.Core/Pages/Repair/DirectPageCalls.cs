@@ -1,12 +1,12 @@
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Pages.Repair;
 
 /// <summary>Calls the store for a work that outlasts its request. Each failure of the store is a <see cref="StoreFailedException"/>.</summary>
 /// <param name="guards">Conditions for each upload.</param>
-internal class DirectPageCalls(IEntryStore store, params Change[] guards) : IPageCalls
+public class DirectPageCalls(IEntryStore store, params Change[] guards) : IPageCalls
 {
     private readonly RecordStore _records = new(store);
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -13,7 +13,7 @@ namespace Holdfast.Pages.Repair;
 /// <remarks>
 /// A check at the first bad page would come too late: writes on an outdated root overwrite leaves that could be saved.
 /// </remarks>
-internal sealed partial class RepairedCollections(IEntryStore store, ILogger logger)
+public sealed partial class RepairedCollections(IEntryStore store, ILogger logger)
 {
     private readonly DirectPageCalls _calls = new(store);
 

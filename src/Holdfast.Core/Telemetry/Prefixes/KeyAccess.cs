@@ -3,7 +3,7 @@ namespace Holdfast.Telemetry.Prefixes;
 /// <summary>What a served transaction has done with one key.</summary>
 /// <param name="Requests">The commands or HTTP requests that have used the key.</param>
 /// <param name="SavedBytes">The size of the value that was stored; null if none was.</param>
-internal readonly record struct KeyAccess(int Requests, long? SavedBytes)
+public readonly record struct KeyAccess(int Requests, long? SavedBytes)
 {
     /// <summary>Whether the key had a value before; null if the storage was not asked.</summary>
     public bool? Existed { get; init; }
@@ -22,7 +22,7 @@ internal readonly record struct KeyAccess(int Requests, long? SavedBytes)
 /// <param name="Hash">Of the key.</param>
 /// <param name="Weight">For how many accesses this one stands in the sample of requests; 0 if it is not in that sample.</param>
 /// <param name="WantsValue">Whether <see cref="SeenValues"/> follows the key.</param>
-internal readonly record struct KeyPick(ulong Hash, int Weight, bool WantsValue)
+public readonly record struct KeyPick(ulong Hash, int Weight, bool WantsValue)
 {
     public bool IsWanted => Weight > 0 || WantsValue;
 }

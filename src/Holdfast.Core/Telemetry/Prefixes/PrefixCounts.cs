@@ -1,6 +1,6 @@
 using System.Numerics;
 using System.Security.Cryptography;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Telemetry.Prefixes;
 
@@ -9,7 +9,7 @@ namespace Holdfast.Telemetry.Prefixes;
 /// To find the prefix of every key would slow a pipelined read down. So most requests of a busy instance only pass
 /// <see cref="Pick"/>, which hashes the key and takes no lock. The others count on their own processor, as the writers do.
 /// </remarks>
-internal sealed class PrefixCounts
+public sealed class PrefixCounts
 {
     /// <summary>Each save of this size is counted, because a few of them can be most of the bytes.</summary>
     private const int LargeSaveBytes = 16 * 1024;

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Holdfast.Telemetry.Prefixes;
 
 /// <summary>The <see cref="PrefixCounts"/> as metrics.</summary>
-internal static class PrefixMetrics
+public static class PrefixMetrics
 {
     public const string Saves = "holdfast_prefix_saves_total";
 

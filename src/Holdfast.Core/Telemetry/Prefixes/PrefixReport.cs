@@ -3,7 +3,7 @@ namespace Holdfast.Telemetry.Prefixes;
 /// <summary>Which keys were used most, for the operator.</summary>
 /// <param name="Seconds">The time that it covers.</param>
 /// <param name="Top">The prefixes with the largest share of the requests or of the bytes, and then the sum of all other keys.</param>
-internal sealed record PrefixReport(double Seconds, IReadOnlyList<PrefixView> Top)
+public sealed record PrefixReport(double Seconds, IReadOnlyList<PrefixView> Top)
 {
     public const int MaxPrefixes = 10;
 
@@ -35,7 +35,7 @@ internal sealed record PrefixReport(double Seconds, IReadOnlyList<PrefixView> To
 /// <param name="Prefix">Null for the sum of the keys that are not listed.</param>
 /// <param name="RewriteShare">The share of the saves that replaced a value, from 0 to 1; null if no save was in the sample.</param>
 /// <param name="UnchangedShare">The share of the saves that replaced a value with the same bytes.</param>
-internal sealed record PrefixView(
+public sealed record PrefixView(
     string? Prefix,
     long Requests,
     long Saves,

@@ -5,7 +5,7 @@ namespace Holdfast.Telemetry.Prefixes;
 /// <param name="Saves">The values that were stored.</param>
 /// <param name="Bytes">Their sizes.</param>
 /// <param name="Kinds">The saves by kind. They come from another sample, so their sum can differ from <paramref name="Saves"/>.</param>
-internal readonly record struct PrefixTally(long Requests, long Saves, long Bytes, SaveKinds Kinds = default)
+public readonly record struct PrefixTally(long Requests, long Saves, long Bytes, SaveKinds Kinds = default)
 {
     public static PrefixTally operator +(PrefixTally one, PrefixTally other) =>
         new(one.Requests + other.Requests, one.Saves + other.Saves, one.Bytes + other.Bytes, one.Kinds + other.Kinds);
@@ -14,7 +14,7 @@ internal readonly record struct PrefixTally(long Requests, long Saves, long Byte
 /// <param name="First">Saves of a key for which this instance knew no live value. Another instance may have stored one.</param>
 /// <param name="Changed">Saves that replaced a value with other bytes, or with bytes that could not be compared.</param>
 /// <param name="Unchanged">Saves of the same bytes that this instance had last read or saved under the key.</param>
-internal readonly record struct SaveKinds(long First = 0, long Changed = 0, long Unchanged = 0)
+public readonly record struct SaveKinds(long First = 0, long Changed = 0, long Unchanged = 0)
 {
     public long All => First + Changed + Unchanged;
 

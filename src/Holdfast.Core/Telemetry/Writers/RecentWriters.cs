@@ -4,7 +4,7 @@ namespace Holdfast.Telemetry.Writers;
 
 /// <summary>Counts who has written in the last minute. Thread-safe.</summary>
 /// <remarks>Each processor has its own window with its own lock, so writes on different processors seldom meet.</remarks>
-internal sealed class RecentWriters(TimeProvider time)
+public sealed class RecentWriters(TimeProvider time)
 {
     private static readonly int s_stripes = (int)
         BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(Environment.ProcessorCount, 1, 16));

@@ -3,7 +3,7 @@ using System.Net;
 namespace Holdfast.Telemetry.Writers;
 
 /// <summary>How a writer reaches this process.</summary>
-internal enum Via : byte
+public enum Via : byte
 {
     /// <summary>For a sum of writers that come in different ways.</summary>
     Any,
@@ -18,7 +18,7 @@ internal enum Via : byte
 /// <param name="Caller">The name from the access file; null if there is none.</param>
 /// <param name="Address">Null on a Unix socket.</param>
 /// <param name="UnixUser">The user of the process on a Unix socket, if the system tells.</param>
-internal readonly record struct Writer(string? Caller, Via Via, IPAddress? Address, uint? UnixUser = null)
+public readonly record struct Writer(string? Caller, Via Via, IPAddress? Address, uint? UnixUser = null)
 {
     /// <summary>Stands for the writers of all callers that are not listed.</summary>
     public static Writer Rest => new() { IsRest = true };

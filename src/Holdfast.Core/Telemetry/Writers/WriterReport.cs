@@ -6,7 +6,7 @@ namespace Holdfast.Telemetry.Writers;
 /// <param name="Seconds">The time that it covers.</param>
 /// <param name="Top">The addresses with the most writes, and then the sums of the others. Together they have all writes.</param>
 /// <param name="Hints">Where to look for a client whose own address is not known here.</param>
-internal sealed record WriterReport(double Seconds, IReadOnlyList<WriterView> Top, IReadOnlyList<string> Hints)
+public sealed record WriterReport(double Seconds, IReadOnlyList<WriterView> Top, IReadOnlyList<string> Hints)
 {
     public const int MaxAddresses = 10;
     public const int MaxRests = 3;
@@ -55,7 +55,7 @@ internal sealed record WriterReport(double Seconds, IReadOnlyList<WriterView> To
 /// <param name="Caller">Null without access control, and for a sum of several callers.</param>
 /// <param name="Client">An address, or the Unix socket with the user. Null for the sum of the addresses that are not listed.</param>
 /// <param name="Via"><c>http</c>, <c>redis</c> or <c>proxy</c>; null for a sum of several.</param>
-internal sealed record WriterView(
+public sealed record WriterView(
     string? Caller,
     string? Client,
     string? Via,

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;

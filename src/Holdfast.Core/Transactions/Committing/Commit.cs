@@ -1,12 +1,12 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Committing;
 
 /// <summary>Sends the changes of a <see cref="CommitPlan"/> to the store, and obeys the tombstones that its guards find there.</summary>
-internal abstract class Commit(Request request, in CommitPlan plan)
+public abstract class Commit(Request request, in CommitPlan plan)
 {
     /// <summary>The puts that say how keys have ended; null for none. The history writes those that the commit does not take along.</summary>
     public List<Change>? UnsentRecords { get; set; }

@@ -5,7 +5,7 @@ namespace Holdfast.Transactions.Committing;
 
 /// <summary>The steps before a commit that an attempt takes only once.</summary>
 [Flags]
-internal enum Preparations : byte
+public enum Preparations : byte
 {
     None = 0,
     Slack = 1,
@@ -13,7 +13,7 @@ internal enum Preparations : byte
 }
 
 /// <summary>What a <see cref="CommitPlan"/> depends on, besides the transaction and the settings. All of it is from one moment.</summary>
-internal readonly record struct CommitFacts(Clocks Clocks)
+public readonly record struct CommitFacts(Clocks Clocks)
 {
     /// <inheritdoc cref="Request.ArrivedAt"/>
     public long ArrivedAt { get; init; }

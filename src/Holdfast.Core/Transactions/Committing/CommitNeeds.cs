@@ -1,7 +1,7 @@
 using Holdfast.Frameworks;
 using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Committing;
 

@@ -5,7 +5,7 @@ namespace Holdfast.Transactions.Committing;
 
 /// <summary>How an attempt ends: with nothing to do, with a check of its reads, or with a commit and its guards.</summary>
 /// <param name="Changes">What the commit has to do. That can be more than the commands have asked for.</param>
-internal readonly record struct CommitPlan(CommitStep Step, Changes Changes)
+public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
 {
     /// <summary>True if the commit only keeps a proxy from sending the messages twice. Its receipt must not say that they have left.</summary>
     public bool OnlyPublishes { get; private init; }

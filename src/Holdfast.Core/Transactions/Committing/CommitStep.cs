@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions.Committing;
 
 /// <summary>What must happen next to end an attempt.</summary>
-internal enum CommitStep : byte
+public enum CommitStep : byte
 {
     /// <summary>Nothing changes, and all reads are from one moment.</summary>
     Finish,

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions.Ending;

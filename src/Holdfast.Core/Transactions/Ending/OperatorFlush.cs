@@ -1,13 +1,13 @@
 using Holdfast.Observing;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Logouts;
 
 namespace Holdfast.Transactions.Ending;
 
 /// <summary>Empties databases for <c>sessions end-all</c>. It lists their keys first, so that no page can save one of those sessions again.</summary>
-internal sealed class OperatorFlush(SessionService service, int[] databases, List<EndedList> lists) : SingleRequest(service)
+public sealed class OperatorFlush(SessionService service, int[] databases, List<EndedList> lists) : SingleRequest(service)
 {
     public static async Task<Outcome> RunAsync(SessionService service, int[] databases)
     {

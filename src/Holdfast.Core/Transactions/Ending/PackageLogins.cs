@@ -2,17 +2,17 @@ using System.Text;
 using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Ending;
 
 /// <summary>The logins under one index of Holdfast.AspNetCore, also the expired ones.</summary>
 /// <param name="Links">Further indexes of the same user.</param>
-internal sealed record IndexedLogins(SessionKey Key, List<StoredLogin> Logins, List<SessionKey> Links);
+public sealed record IndexedLogins(SessionKey Key, List<StoredLogin> Logins, List<SessionKey> Links);
 
 /// <summary>Finds and ends logins of Holdfast.AspNetCore for an operator.</summary>
 /// <remarks>Each method throws an <see cref="OperationException"/> if the storage fails.</remarks>
-internal sealed class PackageLogins(SessionService service)
+public sealed class PackageLogins(SessionService service)
 {
     public async Task<IndexedLogins> ReadAsync(SessionKey key)
     {

@@ -1,13 +1,13 @@
 using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Ending;
 
 /// <summary>Searches and ends sessions for an operator, in requests so small that no client waits behind them.</summary>
 /// <remarks>Each method throws an <see cref="OperationException"/> if the storage fails.</remarks>
-internal sealed class SessionEnder(SessionService service)
+public sealed class SessionEnder(SessionService service)
 {
     private const int KeysPerRequest = 50;
 

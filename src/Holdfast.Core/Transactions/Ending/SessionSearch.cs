@@ -1,15 +1,15 @@
 using Holdfast.Frameworks.Serializers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions.Ending;
 
 /// <summary>Says whether a session is one that an operator looks for.</summary>
-internal delegate ValueTask<Fit> ValueTest(SessionKey key, EntryValue value);
+public delegate ValueTask<Fit> ValueTest(SessionKey key, EntryValue value);
 
 /// <summary>Finds those of some keys that exist, and pass a test. It renews nothing, and counts as no use.</summary>
 /// <param name="test">Null for any value.</param>
-internal sealed class SessionSearch(SessionService service, SessionKey[] keys, ValueTest? test) : SingleRequest(service)
+public sealed class SessionSearch(SessionService service, SessionKey[] keys, ValueTest? test) : SingleRequest(service)
 {
     public List<SessionKey> Found { get; } = [];
 

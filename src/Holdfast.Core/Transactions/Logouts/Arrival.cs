@@ -6,7 +6,7 @@ namespace Holdfast.Transactions.Logouts;
 /// one.
 /// </remarks>
 /// <param name="AgeMs">How long ago that was.</param>
-internal readonly record struct Arrival(long EarliestMs, long LatestMs, long AgeMs)
+public readonly record struct Arrival(long EarliestMs, long LatestMs, long AgeMs)
 {
     /// <summary>The latest that the store's clock can have shown when the age was measured.</summary>
     public long NowMs => LatestMs + AgeMs;

@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>One reading of this process's monotonic clock and of the store's clock. It turns timestamps into the store's time.</summary>
 /// <remarks>The thread can stand still between two clocks. So the monotonic clock is read both before and after the store's.</remarks>
-internal readonly struct Clocks(TimeProvider time, IEntryStore store)
+public readonly struct Clocks(TimeProvider time, IEntryStore store)
 {
     private readonly TimeProvider _time = time;
     private readonly long _before = time.GetTimestamp();

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -12,7 +12,7 @@ namespace Holdfast.Transactions.Logouts;
 /// </remarks>
 /// <param name="Id">Random. It names the pages.</param>
 /// <param name="AtMs">When the keys were removed.</param>
-internal sealed record EndedList(long Id, int Database, long AtMs, long EndsAtMs, ulong[] PageStarts)
+public sealed record EndedList(long Id, int Database, long AtMs, long EndsAtMs, ulong[] PageStarts)
 {
     private const int KeysPerPage = 1024;
     private const int KeysPerCall = 8 * KeysPerPage;

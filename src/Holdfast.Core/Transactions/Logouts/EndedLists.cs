@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Logouts;
 /// <c>sessions end-all</c> writes the record in its own commit. So no save gets past the flush without looking at the lists.
 /// </remarks>
 /// <param name="basis">Null for a missing record.</param>
-internal sealed class EndedLists(Entry? basis, EndedList[] lists)
+public sealed class EndedLists(Entry? basis, EndedList[] lists)
 {
     /// <summary>Each list of a database costs its saves a read, so only those of the last few commands stay.</summary>
     private const int MostPerDatabase = 4;

@@ -1,10 +1,10 @@
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>What stops the saves that follow a session's logout.</summary>
-internal enum Protection : byte
+public enum Protection : byte
 {
     /// <summary>Nothing does, because a late save cannot be told from the next login.</summary>
     None,
@@ -18,12 +18,12 @@ internal enum Protection : byte
 
 /// <summary>A delete that ends a session, and how it is made to hold.</summary>
 /// <param name="HasUser">False for a guest's session, and if no user can be found in it.</param>
-internal sealed record FinalLogout(Protection Protection, TimeSpan Ttl, bool HasUser, bool IsListed);
+public sealed record FinalLogout(Protection Protection, TimeSpan Ttl, bool HasUser, bool IsListed);
 
 /// <summary>Decides which logouts are final, and which saves they drop. This class does no I/O.</summary>
 /// <remarks>A wrongly dropped save is worse than an undone logout. docs/internals/design/logouts.md has the rules in words.</remarks>
 /// <param name="ttl"><c>sessions.final_logout</c>.</param>
-internal sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
+public sealed class FinalLogouts(TimeSpan ttl, IEntryStore store)
 {
     /// <summary>A read can still find a session while its logout is being committed. No commit takes longer than this as a rule.</summary>
     private const long CommitMs = 10_000;

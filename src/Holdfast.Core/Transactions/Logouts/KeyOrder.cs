@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 
 namespace Holdfast.Transactions.Logouts;
@@ -7,7 +7,7 @@ namespace Holdfast.Transactions.Logouts;
 /// <param name="Intent">All that the commands so far have asked of the key.</param>
 /// <param name="Arrival">That of the first save since the key's last logout. Without such a save, that of the logout or of the first write.</param>
 /// <param name="Leaves">The tombstone that the key's logout leaves; null for none.</param>
-internal readonly record struct KeyOrder(Intent Intent, ArrivalTime Arrival, TombstoneKind? Leaves)
+public readonly record struct KeyOrder(Intent Intent, ArrivalTime Arrival, TombstoneKind? Leaves)
 {
     public static KeyOrder Untouched => new(Intent.None, new(long.MaxValue), Leaves: null);
 

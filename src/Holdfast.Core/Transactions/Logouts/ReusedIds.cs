@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>Tells an application that reuses its session ids from slow pages: those follow few final logouts, and new logins follow many. Thread-safe.</summary>
 /// <remarks>It compares two counts of keys, and pairs none, because a logout and the next write often go to different instances.</remarks>
-internal sealed class ReusedIds
+public sealed class ReusedIds
 {
     private const int MaxKeys = 200;
     private const int MinReused = 5;

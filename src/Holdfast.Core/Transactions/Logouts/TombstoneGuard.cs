@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>A commit's condition on one tombstone, and the new tombstone if the commit is a logout. This type does no I/O.</summary>
 /// <param name="Writes">The writes that the tombstone may drop.</param>
-internal readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes, Arrival Arrival)
+public readonly record struct TombstoneGuard(SessionKey Key, KeySlot[] Writes, Arrival Arrival)
 {
     /// <summary>Null until the tombstone was read and found. Until then, the commit assumes that none is in its way.</summary>
     private Reading? Read { get; init; }

@@ -1,16 +1,16 @@
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
-using Holdfast.Configuration;
 using Holdfast.Frameworks;
+using Holdfast.Options;
 using Holdfast.Peers;
-using Holdfast.Sealing;
-using Holdfast.Sessions;
+using Holdfast.Storage;
+using Holdfast.Storage.Sealing;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>Knows which tombstones this instance keeps and under which keys, and reports their effects. Thread-safe.</summary>
-internal sealed class Tombstones
+public sealed class Tombstones
 {
     /// <summary>Each save needs one, so those of the usual databases are built once.</summary>
     private static readonly SessionKey[] s_keysOfFlushes = [.. Enumerable.Range(0, 16).Select(BuildKeyOfFlush)];

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>Keeps the final tombstones that a full disk has refused, and stores them when it has room. Thread-safe.</summary>
 /// <remarks>PostgreSQL and Cassandra have no reserve. While a tombstone does not fit, a late write through another instance hardly does.</remarks>
-internal sealed class UnsavedTombstones(IEntryStore store)
+public sealed class UnsavedTombstones(IEntryStore store)
 {
     private const int MaxCount = 100_000;
     private const int PerCommit = 100;

@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions.Logouts;
 
 /// <summary>What becomes of a save that meets a tombstone.</summary>
-internal enum Verdict
+public enum Verdict
 {
     /// <summary>The save takes effect after the logout.</summary>
     Store,

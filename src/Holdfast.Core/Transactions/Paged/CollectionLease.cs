@@ -1,5 +1,5 @@
 using Holdfast.Pages;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
 

@@ -1,5 +1,5 @@
 using Holdfast.Pages;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Requests;
 using Holdfast.Values;
@@ -8,7 +8,7 @@ using Holdfast.Values.Paging;
 namespace Holdfast.Transactions.Paged;
 
 /// <summary>The paged collections of a transaction. A collection changes its form only here, just before the commit.</summary>
-internal sealed class TransactionPages(SessionService service, Request request, Transaction transaction) : IPageCalls
+public sealed class TransactionPages(SessionService service, Request request, Transaction transaction) : IPageCalls
 {
     private static readonly WriteResult s_lostPage = WriteResult.Damaged("a page of a collection is missing or outdated");
 

@@ -1,11 +1,11 @@
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Requests;
 
 /// <summary>How one attempt of a transaction has ended. The runner decides what follows.</summary>
-internal abstract record Attempt
+public abstract record Attempt
 {
     /// <summary>The changes are committed, or there were none.</summary>
     public sealed record Done : Attempt
@@ -58,10 +58,10 @@ internal abstract record Attempt
 
 /// <summary>A failed call of the store.</summary>
 /// <param name="Key">Only for the id of its request.</param>
-internal readonly record struct StorageError(StoreOperation Operation, WriteResult Result, SessionKey Key = default);
+public readonly record struct StorageError(StoreOperation Operation, WriteResult Result, SessionKey Key = default);
 
 /// <summary>Ends an attempt in the middle of a command or script. It carries the result to the runner.</summary>
-internal sealed class AttemptException(Attempt attempt) : Exception
+public sealed class AttemptException(Attempt attempt) : Exception
 {
     public Attempt Attempt => attempt;
 }

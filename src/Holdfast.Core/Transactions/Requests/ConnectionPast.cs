@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Requests;
 
@@ -8,7 +8,7 @@ namespace Holdfast.Transactions.Requests;
 /// An answer that is too late only prevents a drop. So one time serves for all keys, until requests are held up. Then the keys are
 /// kept apart, because one connection can carry the requests of many users. All times are timestamps.
 /// </remarks>
-internal sealed class ConnectionPast
+public sealed class ConnectionPast
 {
     private const int MaxKeys = 1024;
 

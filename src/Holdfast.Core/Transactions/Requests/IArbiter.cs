@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions.Requests;
 
 /// <summary>Helps a work that keeps losing against other instances. The runner's own locks reach only this process.</summary>
-internal interface IArbiter
+public interface IArbiter
 {
     /// <summary>The work has lost although it holds the local lock.</summary>
     void NoteLost();

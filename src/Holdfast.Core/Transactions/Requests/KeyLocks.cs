@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Requests;
 
@@ -7,7 +7,7 @@ namespace Holdfast.Transactions.Requests;
 /// A transaction joins the queues of all its keys in one step, so no two can wait for each other. Queues go by the hash of a key: two keys
 /// with one hash only wait without need.
 /// </remarks>
-internal sealed class KeyLocks
+public sealed class KeyLocks
 {
     private readonly Dictionary<int, LinkedList<Ticket>> _queues = [];
     private volatile bool _isAnyTaken;

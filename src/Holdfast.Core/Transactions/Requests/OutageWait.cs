@@ -5,7 +5,7 @@ using Holdfast.Threading;
 namespace Holdfast.Transactions.Requests;
 
 /// <summary>What commands hold while they wait for the storage: a deadline, memory in the budget, and at times a permit to retry.</summary>
-internal sealed class OutageWait : IDisposable
+public sealed class OutageWait : IDisposable
 {
     /// <summary>A call, its part of the transaction and the frames that wait.</summary>
     private const int StateBytes = 4 * 1024;

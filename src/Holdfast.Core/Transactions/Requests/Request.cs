@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Requests;
 
@@ -6,7 +6,7 @@ namespace Holdfast.Transactions.Requests;
 /// The client, the arrival and the locks of one or more commands on their way to the store. A transaction and its
 /// commit know nothing else of their caller. Use it from one thread at a time.
 /// </summary>
-internal abstract class Request(SessionService service, WaitingClient client)
+public abstract class Request(SessionService service, WaitingClient client)
 {
     public SessionService Service => service;
 

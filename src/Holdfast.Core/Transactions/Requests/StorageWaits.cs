@@ -7,7 +7,7 @@ namespace Holdfast.Transactions.Requests;
 /// <summary>What all commands that wait for the storage share. docs/internals/design/transactions.md has the reasons. Thread-safe.</summary>
 /// <remarks>New commands do not queue behind the retries, because on Cassandra an outage can concern only some keys.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle has nothing to release.")]
-internal sealed class StorageWaits
+public sealed class StorageWaits
 {
     /// <summary>So many commands try again at once. The others queue, so that they do not overrun a storage that returns.</summary>
     public const int ConcurrentRetries = 64;

@@ -1,11 +1,11 @@
 using Holdfast.Records;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Requests;
 
 /// <summary>Calls the store for one request, once, with the request's deadline and fences.</summary>
-internal readonly struct StoreCalls(Request request)
+public readonly struct StoreCalls(Request request)
 {
     public static WriteResult Stopped { get; } = WriteResult.Unavailable("the command has stopped waiting for the storage");
 

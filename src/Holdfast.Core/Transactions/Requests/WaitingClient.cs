@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Limiting;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Threading;
 
 namespace Holdfast.Transactions.Requests;
@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Requests;
 /// <param name="requests">Counts the commands that begin to wait. Null for a client that never waits, and that nothing stops.</param>
 /// <param name="hasClosed">Whether the client has closed its side of the connection, and has left no logout that must go on.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and another thread may cancel it at any time.")]
-internal sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestCounter? requests, Func<bool> hasClosed)
+public sealed class WaitingClient(StorageWaits waits, Limits limits, IRequestCounter? requests, Func<bool> hasClosed)
 {
     private readonly CancellationTokenSource? _stopped = requests is null ? null : new();
 

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Committing;
 using Holdfast.Transactions.Requests;

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Running;

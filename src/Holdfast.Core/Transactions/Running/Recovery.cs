@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Threading;
 using Holdfast.Transactions.Requests;
@@ -8,7 +8,7 @@ using Holdfast.Transactions.Requests;
 namespace Holdfast.Transactions.Running;
 
 /// <summary>Decides what follows an attempt that has not succeeded, and waits for that: conflicts, locks, outages and doubts.</summary>
-internal readonly struct Recovery(Work work)
+public readonly struct Recovery(Work work)
 {
     /// <summary>After so many conflicts, a batch is split, and even a read or a logout takes the locks. Each could otherwise lose for ever.</summary>
     private const int FewConflicts = 4;

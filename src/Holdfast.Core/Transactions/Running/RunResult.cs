@@ -1,10 +1,10 @@
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Running;
 
 /// <summary>How a <see cref="Runner"/> has ended.</summary>
-internal abstract record RunResult
+public abstract record RunResult
 {
     /// <summary>The last attempt has taken effect, so its replies are valid.</summary>
     public sealed record Done : RunResult

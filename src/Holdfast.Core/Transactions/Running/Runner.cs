@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Running;
 /// Runs a work: its commands fill a transaction, the <see cref="Committer"/> ends that, and the observers hear of the result. After an
 /// attempt that does not succeed, the <see cref="Recovery"/> decides what follows. docs/internals/design/transactions.md has the reasons.
 /// </summary>
-internal static class Runner
+public static class Runner
 {
     /// <summary>Repeats the work until it has a result. It throws nothing.</summary>
     /// <remarks>The usual request waits only in this method, because each further async method costs processor time.</remarks>

@@ -1,7 +1,7 @@
 namespace Holdfast.Transactions.Running;
 
 /// <summary>Whether a work can share a commit with that of other clients.</summary>
-internal enum Sharing : byte
+public enum Sharing : byte
 {
     Never,
 

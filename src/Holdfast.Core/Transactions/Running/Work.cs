@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Committing;
 using Holdfast.Transactions.Logouts;
@@ -7,7 +7,7 @@ using Holdfast.Transactions.Requests;
 namespace Holdfast.Transactions.Running;
 
 /// <summary>A request with the commands that a <see cref="Runner"/> runs: an HTTP request, or a batch of Redis commands.</summary>
-internal abstract class Work : Request, IDisposable
+public abstract class Work : Request, IDisposable
 {
     /// <param name="transaction">It serves only this work until that is disposed.</param>
     protected Work(Transaction transaction, WaitingClient client)

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Holdfast.Values.Paging;
 
 /// <summary>The children of a branch. A command visits one of dozens, so a child stays in its stored form until the indexer returns it.</summary>
-internal sealed class ChildList : IReadOnlyList<Page>
+public sealed class ChildList : IReadOnlyList<Page>
 {
     /// <summary>Null for a child in its stored form.</summary>
     private readonly List<Page?> _pages;

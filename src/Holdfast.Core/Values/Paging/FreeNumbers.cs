@@ -5,4 +5,4 @@ namespace Holdfast.Values.Paging;
 /// grow with its age.
 /// </summary>
 /// <param name="More">A page with further free numbers; null for none.</param>
-internal sealed record FreeNumbers(List<long> Numbers, PageAddress? More);
+public sealed record FreeNumbers(List<long> Numbers, PageAddress? More);

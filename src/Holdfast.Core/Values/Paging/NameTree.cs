@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Holdfast.Sealing;
+using Holdfast.Storage.Sealing;
 
 namespace Holdfast.Values.Paging;
 

@@ -2,7 +2,7 @@ namespace Holdfast.Values.Paging;
 
 /// <summary>A node of a <see cref="PageTree"/>: a leaf with rows, or a branch with children. Its parent knows all but that content.</summary>
 /// <param name="height">0 for a leaf.</param>
-internal sealed class Page(int height)
+public sealed class Page(int height)
 {
     private List<Row>? _rows;
     private ChildList? _children;

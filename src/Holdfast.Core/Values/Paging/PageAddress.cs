@@ -7,4 +7,4 @@ namespace Holdfast.Values.Paging;
 /// </remarks>
 /// <param name="Number">The page's place in its collection, from 1 on. A new version overwrites the old one there.</param>
 /// <param name="Stamp">A random number of the commit that has written this version.</param>
-internal readonly record struct PageAddress(long Number, long Stamp);
+public readonly record struct PageAddress(long Number, long Stamp);

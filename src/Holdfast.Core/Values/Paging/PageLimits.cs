@@ -3,7 +3,7 @@ namespace Holdfast.Values.Paging;
 /// <summary>When pages split and merge. The limits are no part of the format.</summary>
 /// <param name="LeafBytes">A larger row gets a leaf of its own.</param>
 /// <param name="Children">The most children of a branch, at least 4. Each edit rewrites a branch on each level, so branches are small.</param>
-internal sealed record PageLimits(int LeafBytes, int Children)
+public sealed record PageLimits(int LeafBytes, int Children)
 {
     /// <summary>PostgreSQL keeps a row of up to about 2 KiB in its table. A larger one costs it further rows and an index.</summary>
     public static PageLimits Default { get; } = Of(leafBytes: 2048);

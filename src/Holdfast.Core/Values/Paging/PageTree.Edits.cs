@@ -1,7 +1,7 @@
 namespace Holdfast.Values.Paging;
 
 /// <content>The edits, with their splits and merges. Each edit leaves the tree balanced.</content>
-internal sealed partial class PageTree
+public sealed partial class PageTree
 {
     /// <summary>Rises with each edit.</summary>
     public long Edits { get; private set; }

@@ -9,7 +9,7 @@ namespace Holdfast.Values.Paging;
 /// One transaction uses it, one call at a time. After an exception it is unusable. This file has the reads. Each branch counts
 /// the rows and bytes below each child. The counts give ranks, and the size of a read before its first leaf.
 /// </remarks>
-internal sealed partial class PageTree(Page top, Pager pager)
+public sealed partial class PageTree(Page top, Pager pager)
 {
     /// <summary>A walk reads up to so many full leaves at once.</summary>
     private const int MaxLeavesAhead = 128;

@@ -1,10 +1,10 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values.Paging;
 
 /// <summary>A collection whose items lie in pages. The entry of its key has only the root. One transaction uses it.</summary>
 /// <param name="root">Empty for a new collection.</param>
-internal abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, int treeCount) : EntryValue, ICollectionValue
+public abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, int treeCount) : EntryValue, ICollectionValue
 {
     /// <summary>What a row takes on its way into a reply.</summary>
     private const int ReturnedRowBytes = 80;

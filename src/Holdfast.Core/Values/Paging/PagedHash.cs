@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values.Paging;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values.Paging;
 

@@ -1,9 +1,9 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Values.Paging;
 
 /// <summary>Loads the pages of one collection for one transaction, counts their memory, and collects the edited pages for the commit.</summary>
-internal sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits limits)
+public sealed class Pager(IPageSource source, IMemoryMeter meter, PageLimits limits)
 {
     /// <summary>A row's place in a list.</summary>
     private const int RowBytes = 32;

@@ -1,7 +1,7 @@
 namespace Holdfast.Values.Paging;
 
 /// <summary>An item in a <see cref="PageTree"/>. The rows of a list have no key.</summary>
-internal readonly record struct Row(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)
+public readonly record struct Row(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)
 {
     public const int OverheadBytes = 2 * PackedItems.NumberBytes;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Holdfast.Postgres.Hosts;
+using Holdfast.Engines.Postgres.Hosts;
 
 namespace Holdfast.Engines.Postgres.Failover;
 

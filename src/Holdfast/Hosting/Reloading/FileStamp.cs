@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Hosting.Reloading;
 

@@ -1,6 +1,6 @@
 using Holdfast.Acceptance.GameDay.Stores;
-using Holdfast.Postgres;
-using Holdfast.Sessions;
+using Holdfast.Engines.Postgres;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Acceptance.Postgres.Histories;

@@ -1,6 +1,6 @@
 using System.Net;
 using Holdfast.Acceptance.Cluster;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra.Cql;
 
 namespace Holdfast.Acceptance.RealNodes.Wikimedia;
 

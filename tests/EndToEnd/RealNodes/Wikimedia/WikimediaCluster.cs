@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Holdfast.Cassandra;
-using Holdfast.Cql;
+using Holdfast.Engines.Cassandra;
+using Holdfast.Engines.Cassandra.Cql;
 using Xunit;
 
 namespace Holdfast.Acceptance.RealNodes.Wikimedia;

@@ -1,4 +1,4 @@
-using Holdfast.Redis.Commands;
+using Holdfast.Protocols.Redis.Commands;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
 

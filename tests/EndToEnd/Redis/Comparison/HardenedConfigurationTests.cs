@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Access;
-using Holdfast.Redis.Commands;
+using Holdfast.Protocols.Redis.Commands;
 using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;

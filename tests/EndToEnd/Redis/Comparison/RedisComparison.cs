@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
 

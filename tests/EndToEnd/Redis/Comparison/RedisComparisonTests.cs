@@ -1,8 +1,8 @@
 using Holdfast.Acceptance.Cassandra;
 using Holdfast.Acceptance.Postgres;
 using Holdfast.Acceptance.Proxying;
-using Holdfast.Redis.Commands;
-using Holdfast.Resp.Commands;
+using Holdfast.Protocols.Redis.Commands;
+using Holdfast.Protocols.Resp.Commands;
 using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;

@@ -1,6 +1,6 @@
 using System.Net;
-using Holdfast.Cql.Protocol;
-using Holdfast.Cql.Transport;
+using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
@@ -19,7 +19,7 @@ internal sealed class CableTransport(ITransport lab, Cable cable, Scheduler sche
         : ITransportConnection,
             ITransportHandler
     {
-        private readonly OutputBuffer _taken = new();
+        private readonly CqlOutput _taken = new();
         private readonly Queue<byte[]> _arrived = [];
         private bool _isOpen;
         private bool _isOver;
@@ -70,7 +70,7 @@ internal sealed class CableTransport(ITransport lab, Cable cable, Scheduler sche
             }
         }
 
-        public bool TakeOutput(OutputBuffer output)
+        public bool TakeOutput(CqlOutput output)
         {
             var hasOutput = _arrived.TryDequeue(out var bytes);
             output.Bytes(bytes);

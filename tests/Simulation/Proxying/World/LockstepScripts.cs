@@ -1,4 +1,4 @@
-using Holdfast.Scripting;
+using Holdfast.Protocols.Scripting;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;

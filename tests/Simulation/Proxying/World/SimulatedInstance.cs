@@ -1,13 +1,12 @@
 using System.Net;
 using Holdfast.Access;
-using Holdfast.Cassandra;
 using Holdfast.Configuration;
 using Holdfast.Engines.Cassandra;
 using Holdfast.Health;
 using Holdfast.Hosting;
-using Holdfast.Resp.Connections;
-using Holdfast.Sessions.Contract;
+using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Simulation.Tests.Client;
+using Holdfast.Storage.Contract;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
 using Holdfast.Threading;
@@ -167,7 +166,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         {
             Keyspace = "sessions",
             AtomicKeys = new(["atomic*"], Glob.Matches),
-            RenewalSlack = CassandraSettings.Sessions(new(), new()).RenewalSlack,
+            RenewalSlack = EngineChoice.CassandraSettingsOf(new()).RenewalSlack,
         };
         var store = cassandra.Open(
             options,

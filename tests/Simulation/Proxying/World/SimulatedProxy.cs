@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Holdfast.Configuration;
+using Holdfast.Protocols.Redis.Commands;
+using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Proxy;
 using Holdfast.Proxy.Links;
-using Holdfast.Redis.Commands;
-using Holdfast.Resp.Connections;
 using Holdfast.Threading;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 

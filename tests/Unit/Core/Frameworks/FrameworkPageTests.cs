@@ -97,9 +97,9 @@ public sealed class FrameworkPageTests
         )
         + Table("Stored sessions", ("how each page extends the TTL", row => row.Renewal switch
                 {
-                    Renewal.None => "nothing",
-                    Renewal.Expire => "`EXPIRE`",
-                    Renewal.Save => "a save",
+                    RenewalStyle.None => "nothing",
+                    RenewalStyle.Expire => "`EXPIRE`",
+                    RenewalStyle.Save => "a save",
                     _ => "a save and `PEXPIREAT`",
                 }), ("formats that Holdfast can search", row => Join(row.Format.Serializers.Select(serializer => serializer.Name))), ("field with the user's id", row => row.Format.Logins is [var login, ..] ? $"`{login.Name}`" : "–"));
 

@@ -24,10 +24,10 @@ public sealed class FrameworkTableTests
         var page = CommandsOf(Situation.User, "page");
         var key = page[0].Key.Replace("{old}", recording.NewId(new(1)), StringComparison.Ordinal);
         var renewal =
-            Has(page, "PEXPIREAT") ? Renewal.SaveAndExpireAt
-            : Has(page, "SET", "SETEX") ? Renewal.Save
-            : Has(page, "EXPIRE") ? Renewal.Expire
-            : Renewal.None;
+            Has(page, "PEXPIREAT") ? RenewalStyle.SaveAndExpireAt
+            : Has(page, "SET", "SETEX") ? RenewalStyle.Save
+            : Has(page, "EXPIRE") ? RenewalStyle.Expire
+            : RenewalStyle.None;
         var (guestKeepsId, loginKeepsId) = (SavesOldId("page"), SavesOldId("login"));
 
         Assert.Same(row, FrameworkLookup.FindByDefaultKey(Encoding.UTF8.GetBytes(key)));

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Frameworks;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Xunit;
 
 namespace Holdfast.Tests.Frameworks;

@@ -1,7 +1,7 @@
-using Holdfast.Sessions.Contract;
-using Holdfast.Embedded;
+using Holdfast.Engines.Embedded;
 using Holdfast.Health;
 using Holdfast.Hosting;
+using Holdfast.Storage.Contract;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -59,7 +59,7 @@ public sealed class ReadinessTests
     {
         await using MemoryStore store = new(TimeProvider.System) { ReadinessFault = new InvalidOperationException("KEYMARKER") };
         using var stopping = new CancellationTokenSource();
-        var health = TestInstance.CreateHealth(new KasksTable(store, TimeProvider.System), TimeProvider.System, NullLogger.Instance, stopping: stopping.Token);
+        var health = TestInstance.CreateHealth(store, TimeProvider.System, NullLogger.Instance, stopping: stopping.Token);
         var watching = health.WatchAsync(stopping.Token);
         await Eventually.TrueAsync(() => Task.FromResult(health.StorageProblem is not null), "a reason");
         Assert.Equal("asking it failed with InvalidOperationException", health.StorageProblem);

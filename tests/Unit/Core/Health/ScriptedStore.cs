@@ -1,11 +1,12 @@
 using System.Buffers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
+using Holdfast.Tests.Engines;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Tests.Health;
 
 /// <summary>A store in memory whose answers a test may replace. It keeps the keys of all writes.</summary>
-internal sealed class ScriptedStore : ISessionStore, IEntryStore
+internal sealed class ScriptedStore() : FakeTable(new FakeTimeProvider())
 {
     private readonly Dictionary<string, byte[]> _entries = new(StringComparer.Ordinal);
 
@@ -23,23 +24,18 @@ internal sealed class ScriptedStore : ISessionStore, IEntryStore
 
     public int Count => _entries.Count;
 
-    public long NowMs => Entries.NowMs;
+    public override Capabilities Capabilities => Capabilities.Default;
 
-    private PlainEntryStore Entries => field ??= new(this, new FakeTimeProvider());
+    public override StoreTraits Traits => StoreTraits.Default;
 
-    public ValueTask<EntryResult> ReadAsync(SessionKey key, CancellationToken cancellationToken) => Entries.ReadAsync(key, cancellationToken);
-
-    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
-        Entries.CommitAsync(changes, cancellationToken);
-
-    public ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
+    public override ValueTask<ReadResult> GetAsync(SessionKey key, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         Reads++;
         return OnGet?.Invoke(key) ?? new(_entries.TryGetValue(Name(key), out byte[]? value) ? ReadResult.Found(new Lease(value)) : ReadResult.NotFound);
     }
 
-    public ValueTask<WriteResult> SetAsync(SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
+    public override ValueTask<WriteResult> SetAsync(SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken)
     {
         Written.Add(key.Utf8.ToArray());
         Lives.Add(ttl);
@@ -52,14 +48,14 @@ internal sealed class ScriptedStore : ISessionStore, IEntryStore
         return new(WriteResult.Ok);
     }
 
-    public ValueTask<WriteResult> SetIfAbsentAsync(
+    public override ValueTask<WriteResult> SetIfAbsentAsync(
         SessionKey key, ReadOnlySequence<byte> value, SessionTtl ttl, CancellationToken cancellationToken) =>
         _entries.ContainsKey(Name(key)) ? new(WriteResult.Exists) : SetAsync(key, value, ttl, cancellationToken);
 
-    public ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
+    public override ValueTask<WriteResult> TouchAsync(SessionKey key, SessionTtl ttl, CancellationToken cancellationToken) =>
         new(_entries.ContainsKey(Name(key)) ? WriteResult.Ok : WriteResult.NotFound);
 
-    public ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
+    public override ValueTask<WriteResult> DeleteAsync(SessionKey key, CancellationToken cancellationToken)
     {
         if (OnDelete?.Invoke(key) is { } answer)
         {
@@ -73,9 +69,9 @@ internal sealed class ScriptedStore : ISessionStore, IEntryStore
     /// <summary>Forgets everything, as a store must not.</summary>
     public void Lose() => _entries.Clear();
 
-    public ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
+    public override ValueTask<StoreHealth> CheckHealthAsync(CancellationToken cancellationToken) => new(StoreHealth.Healthy);
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     public static SessionValue LeaseOf(byte[] value) => new Lease(value);
 

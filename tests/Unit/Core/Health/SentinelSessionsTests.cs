@@ -1,5 +1,5 @@
 using Holdfast.Health;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,7 +1,7 @@
 using Holdfast.Health;
-using Holdfast.Redis.Proxies;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Protocols.Redis.Proxies;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

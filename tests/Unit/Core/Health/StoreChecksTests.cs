@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Holdfast.Configuration;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Http;
 using Xunit;
 

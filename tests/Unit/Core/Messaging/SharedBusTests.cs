@@ -1,9 +1,9 @@
 using System.Text;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
+using Holdfast.Engines.Embedded;
 using Holdfast.Limiting;
 using Holdfast.Messaging;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Holdfast.Threading;
 using Microsoft.Extensions.Logging.Abstractions;

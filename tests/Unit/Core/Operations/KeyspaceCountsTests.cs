@@ -1,5 +1,5 @@
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

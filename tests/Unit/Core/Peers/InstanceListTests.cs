@@ -1,5 +1,5 @@
 using Holdfast.Peers;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Http;
 using Xunit;
 
@@ -51,7 +51,7 @@ public sealed class InstanceListTests
     {
         await using MemoryStore memory = new(TimeProvider.System);
         await memory.SetAsync(RecordFamilies.Instances.Key, new(System.Text.Encoding.UTF8.GetBytes(damaged)), default, default);
-        InstanceList list = new(new PlainEntryStore(memory, TimeProvider.System));
+        InstanceList list = new(memory);
 
         await list.UpdateAsync(rows => InstanceList.Renew(rows, Row("own", "a"), isFirst: true, Now), default);
 

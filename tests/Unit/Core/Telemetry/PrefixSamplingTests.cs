@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry.Prefixes;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Configuration;
-using Holdfast.Embedded.Tests;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded.Tests;
+using Holdfast.Storage;
 using Holdfast.Telemetry.Prefixes;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Redis;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Holdfast.Http;
+using Holdfast.Protocols.Http;
 using Holdfast.Telemetry;
 using Holdfast.Tests.Http;
-using Holdfast.Users;
+using Holdfast.Watching;
 using Microsoft.Extensions.Logging;
 using Xunit;
 

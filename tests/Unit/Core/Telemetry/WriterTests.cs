@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Holdfast.Admin;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Redis;

@@ -1,10 +1,10 @@
 using Holdfast.Configuration;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Tests;
-using Holdfast.Sessions;
+using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Tests;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Committing;
 using Holdfast.Transactions.Logouts;
@@ -134,7 +134,7 @@ public sealed class CommitPlanTests : IAsyncDisposable
 
     private async Task<TestRequest> RunAsync(Func<Transaction, ValueTask> commands, bool isPlain = false)
     {
-        _store = new(isPlain ? new PlainEntryStore(new MemoryStore(_time), _time) : _embedded = _folder.Open(_time));
+        _store = new(isPlain ? new MemoryStore(_time) : _embedded = _folder.Open(_time));
         TestRequest request = new(TestService.Create(new HoldfastOptions().Sessions, _store, _meters, _time), commands);
         request.Transaction.Begin();
         await request.RunAsync();

@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Systems;
+using Holdfast.Storage.Systems;
 using Holdfast.Tests.Frameworks;
 using Holdfast.Tests.Redis;
 using Microsoft.Extensions.Time.Testing;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Transactions;
 using Xunit;
 

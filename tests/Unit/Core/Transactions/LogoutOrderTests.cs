@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Redis;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,5 +1,5 @@
 using Holdfast.Tests.Redis;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Xunit;
 
 namespace Holdfast.Tests.Transactions;

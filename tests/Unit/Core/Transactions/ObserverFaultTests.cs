@@ -1,11 +1,11 @@
 using System.Buffers;
 using Holdfast.Configuration;
-using Holdfast.Embedded.Tests;
+using Holdfast.Engines.Embedded.Tests;
 using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Peers;
-using Holdfast.Sessions;
-using Holdfast.Sessions.Contract;
+using Holdfast.Storage;
+using Holdfast.Storage.Contract;
 using Holdfast.Tests.Health;
 using Holdfast.Transactions;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,12 +1,12 @@
 using System.Buffers;
 using Holdfast.Configuration;
-using Holdfast.Embedded;
-using Holdfast.Embedded.Tests;
+using Holdfast.Engines.Embedded;
+using Holdfast.Engines.Embedded.Tests;
 using Holdfast.Operations;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Holdfast.Transactions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -264,7 +264,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     private (SessionService Service, SteppedStore Store) Instance(bool isPlain, string prefix = "s:")
     {
         HoldfastOptions options = new() { FinalLogout = { Time = TimeSpan.FromSeconds(60), Prefixes = [prefix] } };
-        SteppedStore store = new(isPlain ? new PlainEntryStore(_table, _time) : _embedded ??= _folder.Open(_time));
+        SteppedStore store = new(isPlain ? _table : _embedded ??= _folder.Open(_time));
         return (TestService.Create(options.Sessions, store, _meters, _time), store);
     }
 }

@@ -1,5 +1,5 @@
 using System.Text;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Values;
 using Xunit;
 

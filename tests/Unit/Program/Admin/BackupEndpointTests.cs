@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Holdfast.Admin;
 using Holdfast.Cli;
 using Holdfast.Configuration;
-using Holdfast.Engines;
 using Holdfast.Engines.Features;
 using Holdfast.Hosting;
 using Xunit;

@@ -1,4 +1,4 @@
-using Holdfast.Sessions;
+using Holdfast.Storage;
 
 namespace Holdfast.Tests.Admin;
 
@@ -15,7 +15,10 @@ internal sealed class CountedStore : IEntryStore, IKeyListing
 
     public Capabilities Capabilities =>
         IsPlain
-            ? new() { WhyUnsupported = (key, need) => Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true) }
+            ? new()
+            {
+                WhyUnsupported = (key, need) => Holdfast.Engines.Cassandra.CassandraLimits.WhyUnsupported(key, need, _ => true),
+            }
             : new() { Listing = this };
 
     /// <summary>A plain one has no features.</summary>

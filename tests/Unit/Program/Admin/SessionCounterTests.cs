@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Holdfast.Admin;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Holdfast.Transactions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,8 +1,8 @@
 using Holdfast.Admin;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Http;
-using Holdfast.Tests.Users;
+using Holdfast.Tests.Watching;
 using Xunit;
 
 namespace Holdfast.Tests.Admin;

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Holdfast.Configuration;
-using Holdfast.Cql.Tests.Transport;
+using Holdfast.Engines.Cassandra.Cql.Tests.Transport;
 using Holdfast.Tests.Http;
 using Holdfast.Tests.Redis;
 using Xunit;

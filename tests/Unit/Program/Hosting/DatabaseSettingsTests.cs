@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Holdfast.Embedded;
+using Holdfast.Engines.Embedded;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

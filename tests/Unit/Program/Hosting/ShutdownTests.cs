@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Engines;
 using Holdfast.Tests.Http;
 using Microsoft.Extensions.Time.Testing;

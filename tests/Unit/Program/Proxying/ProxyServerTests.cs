@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Holdfast.Access;
-using Holdfast.Configuration;
-using Holdfast.Cql.Tests.Transport;
+using Holdfast.Engines.Cassandra.Cql.Tests.Transport;
+using Holdfast.Options;
 using Holdfast.Proxying;
 using Holdfast.Tests.Configuration;
 using Holdfast.Tests.Http;

@@ -1,5 +1,5 @@
 using Holdfast.Observing;
-using Holdfast.Proxying;
+using Holdfast.Proxy;
 using Xunit;
 
 namespace Holdfast.Tests.Proxying;

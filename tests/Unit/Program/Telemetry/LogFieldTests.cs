@@ -10,18 +10,10 @@ public sealed class LogFieldTests
     /// <summary>A parameter that is not in the text becomes a field. With two fields <c>level</c>, a filter for warnings misses the line.</summary>
     [Theory]
     [InlineData("holdfast")]
-    [InlineData("Holdfast.Cql")]
-    [InlineData("Holdfast.Cassandra")]
     [InlineData("Holdfast.Core")]
-    [InlineData("Holdfast.Resp")]
-    [InlineData("Holdfast.Scripting")]
-    [InlineData("Holdfast.Redis")]
-    [InlineData("Holdfast.Http")]
-    [InlineData("Holdfast.Configuration")]
     [InlineData("Holdfast.Engines")]
-    [InlineData("Holdfast.Move")]
+    [InlineData("Holdfast.Protocols")]
     [InlineData("Holdfast.Proxy")]
-    [InlineData("Holdfast.Embedded")]
     public void No_parameter_hides_a_field_that_every_line_has(string assembly) => Assert.Empty(
         from type in Assembly.Load(assembly).GetTypes()
         from method in type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)

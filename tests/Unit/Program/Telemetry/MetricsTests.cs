@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Holdfast.Sessions;
+using Holdfast.Storage;
 using Holdfast.Tests.Http;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Holdfast.Http;
-using Holdfast.Sessions;
+using Holdfast.Protocols.Http;
+using Holdfast.Storage;
 using Holdfast.Tests.Http;
 using Xunit;
 

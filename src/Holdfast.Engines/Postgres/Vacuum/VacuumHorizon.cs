@@ -1,0 +1,31 @@
+namespace Holdfast.Engines.Postgres.Vacuum;
+
+/// <summary>Measures how long vacuum has been held back on one server. Not thread-safe.</summary>
+/// <remarks>
+/// PostgreSQL hides the start of another role's transaction, and records none for a slot or a standby. But it shows their transaction
+/// ids to everybody, so this class remembers when it saw which id.
+/// </remarks>
+internal sealed class VacuumHorizon
+{
+    private const int MaxSamples = 1024;
+
+    private static readonly TimeSpan s_reportAfter = TimeSpan.FromMinutes(1);
+
+    private readonly Queue<(TimeSpan At, long NextXid)> _samples = new();
+
+    /// <summary>Returns what the operator should remove, or null.</summary>
+    public VacuumObstacle? Note(VacuumAnswer answer, TimeSpan now)
+    {
+        if (_samples.Count < MaxSamples)
+        {
+            _samples.Enqueue((now, answer.NextXid));
+        }
+
+        while (_samples.Count > 0 && _samples.Peek().NextXid <= answer.OldestXid)
+        {
+            _samples.Dequeue();
+        }
+
+        return _samples.Count > 0 && now - _samples.Peek().At >= s_reportAfter ? answer.Holder : answer.Hindrance;
+    }
+}

@@ -1,0 +1,27 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Threading;
+
+namespace Holdfast.Protocols.Resp.Connections;
+
+/// <summary>What a listener has accepted.</summary>
+/// <param name="HasClosed">Whether the client has closed its side. Any thread may call it.</param>
+/// <param name="Abort">Closes the stream at once. Any thread may call it.</param>
+/// <param name="Stopping">Is cancelled when the server stops.</param>
+public sealed record ClientWire(Stream Stream, Func<bool> HasClosed, Action Abort, CancellationToken Stopping)
+{
+    /// <summary>Null for a connection in memory.</summary>
+    public Socket? Socket { get; init; }
+
+    public PauseWatch? Pauses { get; init; } = PauseWatch.OfProcess;
+
+    /// <inheritdoc cref="ArrivalClock.HasWaitedForStart"/>
+    public bool HasWaitedForStart { get; init; }
+
+    public EndPoint? Remote { get; init; }
+
+    public EndPoint? Local { get; init; }
+
+    /// <summary>Null on a Unix socket.</summary>
+    public IPAddress? Address => (Remote as IPEndPoint)?.Address;
+}

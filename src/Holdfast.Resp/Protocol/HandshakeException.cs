@@ -1,8 +1,0 @@
-namespace Holdfast.Resp.Protocol;
-
-/// <summary>A server has accepted the connection, but has failed the TLS handshake or the proxy's greeting.</summary>
-internal sealed class HandshakeException(string message, Exception? cause = null) : IOException(message, cause)
-{
-    /// <summary>True if the server speaks the Redis protocol, but is no instance of Holdfast.</summary>
-    public bool IsOtherServer { get; init; }
-}
