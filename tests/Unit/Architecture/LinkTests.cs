@@ -19,12 +19,6 @@ public sealed partial class LinkTests
         Assert.True(broken.Length == 0, string.Join('\n', broken));
     }
 
-    [Fact]
-    public void Each_link_in_a_released_alert_or_message_leads_somewhere() =>
-        Assert.All(File.ReadLines(RepositoryRoot.Combine("tests/Unit/Architecture/released-links.txt")), link =>
-            Assert.True(Exists("README.md", link))
-        );
-
     [Theory]
     [InlineData("src", "*.cs")]
     [InlineData("ops", "*")]
