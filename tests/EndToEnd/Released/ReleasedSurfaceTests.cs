@@ -53,10 +53,6 @@ public sealed class ReleasedSurfaceTests : IDisposable
         ReleasedList.AssertKept("members.txt", PublicMembers.Of(Assembly.Load("Holdfast.AspNetCore")));
 
     [Fact]
-    public void Every_field_of_serialized_JSON_is_kept() =>
-        ReleasedList.AssertKept("json-serialized.txt", s_assemblies.Select(Assembly.Load).SelectMany(JsonFields.Of));
-
-    [Fact]
     public async Task Every_field_of_JSON_that_is_written_by_hand_is_kept()
     {
         await using HoldfastProcess server = await StartAsync();

@@ -8,6 +8,13 @@ namespace Holdfast.Tests.Cli;
 public sealed class CommandLinePageTests
 {
     [Fact]
+    public void The_JSON_of_sessions_why_has_the_fields_that_the_page_names() =>
+        Assert.Equal(
+            "by database endedAt expiresAt failedAt notes otherDatabases state summary ttlSeconds".Split(' '),
+            Holdfast.Admin.AdminJson.Default.SessionStory.Properties.Select(field => field.Name).Order(StringComparer.Ordinal)
+        );
+
+    [Fact]
     public void The_page_has_each_command_with_its_options()
     {
         var path = RepositoryRoot.Combine("docs/reference/command-line.md");
