@@ -25,7 +25,10 @@ internal static class ReleasedList
     }
 
     public static void AssertNoneGone(string name, IReadOnlyList<string> gone) =>
-        Assert.True(gone.Count == 0, $"These lines of {name} are released, but gone. Put them back:\n{string.Join('\n', gone)}");
+        Assert.True(
+            gone.Count == 0,
+            $"These lines of {name} are gone. Restore what they name, or delete them and give the changelog an upgrade step:\n{string.Join('\n', gone)}"
+        );
 
     private static string PathOf(string name) => RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Lists", name);
 }

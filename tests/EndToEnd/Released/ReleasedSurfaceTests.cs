@@ -11,17 +11,6 @@ namespace Holdfast.Acceptance.Released;
 /// <summary>Nothing that was released is gone. <see cref="Operations.MetricNamesTests"/> checks the metrics.</summary>
 public sealed class ReleasedSurfaceTests : IDisposable
 {
-    private static readonly string[] s_assemblies =
-    [
-        "holdfast",
-        "Holdfast.Storage",
-        "Holdfast.Core",
-        "Holdfast.Engines",
-        "Holdfast.Protocols",
-        "Holdfast.Proxy",
-        "Holdfast.AspNetCore",
-    ];
-
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new();
 
