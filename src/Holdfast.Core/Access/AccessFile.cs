@@ -70,7 +70,7 @@ public static class AccessFile
     {
         if (!file.IsValid)
         {
-            errors = [$"{path}:{file.LastLine}: {file.Problem}"];
+            errors = [$"{path}:{file.LastLine}: {TextFile.Problem}"];
             return null;
         }
 

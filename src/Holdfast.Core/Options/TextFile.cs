@@ -2,22 +2,23 @@ using System.Text;
 
 namespace Holdfast.Options;
 
-/// <summary>The text of a file that a person saved, in UTF-8 or UTF-16.</summary>
+/// <summary>The text of a file that a person saved, in UTF-8 or in the encoding that its byte order mark names.</summary>
 /// <param name="Text">Without the byte order mark. If the file is not valid, the part before the first wrong byte.</param>
 /// <param name="Encoding">How the file is written.</param>
 /// <param name="IsValid">Whether all bytes belong to the encoding.</param>
 public sealed record TextFile(string Text, Encoding Encoding, bool IsValid)
 {
-    private static readonly UTF8Encoding s_utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-    private static readonly UnicodeEncoding s_littleEndian = new(
-        bigEndian: false,
-        byteOrderMark: false,
-        throwOnInvalidBytes: true
-    );
-    private static readonly UnicodeEncoding s_bigEndian = new(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true);
-
     /// <summary>The error of a file that is not valid. It belongs to <see cref="LastLine"/>.</summary>
-    public string Problem => $"not valid {(Encoding is UTF8Encoding ? "UTF-8" : "UTF-16")}: save the file as UTF-8";
+    public const string Problem = "not valid UTF-8: save the file as UTF-8";
+
+    /// <summary>Stands for a wrong byte. Unicode has reserved it, so no text has it.</summary>
+    private const char WrongByte = '\uFFFF';
+
+    private static readonly Encoding s_utf8 = Encoding.GetEncoding(
+        "utf-8",
+        EncoderFallback.ReplacementFallback,
+        new DecoderReplacementFallback($"{WrongByte}")
+    );
 
     public int LastLine => 1 + Text.AsSpan().Count('\n');
 
@@ -26,26 +27,13 @@ public sealed record TextFile(string Text, Encoding Encoding, bool IsValid)
     {
         var buffer = new byte[maxBytes + 1]; // the length of a device is unknown
         var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        return length > maxBytes ? null : Decode(buffer.AsSpan(0, length));
-    }
+        if (length > maxBytes)
+        {
+            return null;
+        }
 
-    private static TextFile Decode(ReadOnlySpan<byte> bytes)
-    {
-        // Without a byte order mark, the zero byte of the first ASCII character shows UTF-16, as YAML defines it.
-        Encoding encoding = bytes switch
-        {
-            [0xFF, 0xFE, ..] or [not 0, 0, ..] => s_littleEndian,
-            [0xFE, 0xFF, ..] or [0, not 0, ..] => s_bigEndian,
-            _ => s_utf8,
-        };
-        try
-        {
-            return new TextFile(encoding.GetString(bytes).TrimStart('\uFEFF'), encoding, IsValid: true);
-        }
-        catch (DecoderFallbackException invalid)
-        {
-            var start = Encoding.GetEncoding(encoding.CodePage).GetString(bytes[..Math.Clamp(invalid.Index, 0, bytes.Length)]);
-            return new TextFile(start, encoding, IsValid: false);
-        }
+        using StreamReader reader = new(new MemoryStream(buffer, 0, length), s_utf8, detectEncodingFromByteOrderMarks: true);
+        var parts = reader.ReadToEnd().Split([WrongByte, '\0'], count: 2); // UTF-16 without a byte order mark is full of NULs
+        return new TextFile(parts[0], reader.CurrentEncoding, IsValid: parts.Length == 1);
     }
 }

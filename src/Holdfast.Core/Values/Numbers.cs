@@ -64,7 +64,11 @@ public static class Numbers
         var digits = text is ['-' or '+', ..] ? text[1..] : text;
         if (digits is ['0', 'x' or 'X', ..])
         {
-            return sign * ParseHexadecimal(digits[2..]);
+            // C does not need the binary exponent, and .NET does.
+            var withExponent = digits.ContainsAny('p', 'P') ? text : $"{text}p0";
+            return double.TryParse(withExponent, NumberStyles.HexFloat, CultureInfo.InvariantCulture, out var value)
+                ? value
+                : null;
         }
 
         if (digits.Equals("inf", StringComparison.OrdinalIgnoreCase))
@@ -93,48 +97,6 @@ public static class Numbers
         }
 
         return text.IsEmpty ? null : number;
-    }
-
-    /// <summary>Reads digits with an optional fraction and binary exponent, such as <c>1.8p3</c>.</summary>
-    private static double? ParseHexadecimal(ReadOnlySpan<char> text)
-    {
-        var mantissa = text.IndexOfAny('p', 'P') is >= 0 and var end ? text[..end] : text;
-        var exponent = 0.0;
-        if (
-            mantissa.Length < text.Length
-            && !double.TryParse(
-                text[(mantissa.Length + 1)..],
-                NumberStyles.AllowLeadingSign,
-                CultureInfo.InvariantCulture,
-                out exponent
-            )
-        )
-        {
-            return null;
-        }
-
-        var (number, digits, isFraction) = (0.0, 0, false);
-        foreach (var letter in mantissa)
-        {
-            if (letter == '.' && !isFraction)
-            {
-                isFraction = true;
-                continue;
-            }
-
-            if (!char.IsAsciiHexDigit(letter))
-            {
-                return null;
-            }
-
-            // Digits beyond the precision only move the point.
-            var isKept = number < 1e30;
-            number = isKept ? (number * 16) + (char.IsAsciiDigit(letter) ? letter - '0' : (letter | 0x20) - 'a' + 10) : number;
-            exponent += (isKept ? 0 : 4) - (isFraction ? 4 : 0);
-            digits++;
-        }
-
-        return digits == 0 || double.IsNaN(exponent) ? null : Math.ScaleB(number, (int)Math.Clamp(exponent, -10_000, 10_000));
     }
 
     /// <summary>As a cast in C on x86-64, on every processor.</summary>

@@ -71,7 +71,7 @@ internal sealed class YamlSettingsFile(string text, Action<int, string> report)
 
         if (!file.IsValid)
         {
-            report(file.LastLine, file.Problem);
+            report(file.LastLine, TextFile.Problem);
             return null;
         }
 

@@ -8,6 +8,7 @@ using Holdfast.Engines.Cassandra.Cql.Protocol;
 using Holdfast.Engines.Cassandra.Cql.Routing;
 using Holdfast.Engines.Cassandra.Cql.Telemetry;
 using Holdfast.Engines.Cassandra.Cql.Transport;
+using Microsoft.Extensions.ObjectPool;
 
 namespace Holdfast.Engines.Cassandra.Cql;
 
@@ -57,7 +58,7 @@ public sealed class CqlCluster : IAsyncDisposable
         _time = time;
         _sockets = transport as SocketTransport;
         _logger = loggers.CreateLogger("Holdfast.Cql");
-        _pool = new RequestPool(options.CompleteInline);
+        _pool = new RequestPolicy(options.CompleteInline).Pool;
         _statements = [.. statements];
         Core = new ClusterCore(options, statements, time, transport, random, _logger) { LookUp = LookUpSoon };
         if (meters is not null)

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Numerics;
+using System.IO.Hashing;
 
 namespace Holdfast.Engines.Embedded.Files;
 
@@ -13,14 +13,5 @@ internal static class RecordChecksum
     public static bool IsValid(ReadOnlySpan<byte> record) =>
         BinaryPrimitives.ReadUInt32LittleEndian(record[^Bytes..]) == Of(record);
 
-    private static uint Of(ReadOnlySpan<byte> record)
-    {
-        uint crc = ~0u;
-        foreach (byte one in record[..^Bytes])
-        {
-            crc = BitOperations.Crc32C(crc, one);
-        }
-
-        return ~crc;
-    }
+    private static uint Of(ReadOnlySpan<byte> record) => Crc32.HashToUInt32(Crc32ParameterSet.Crc32C, record[..^Bytes]);
 }

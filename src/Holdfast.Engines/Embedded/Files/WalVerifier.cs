@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Numerics;
 
 namespace Holdfast.Engines.Embedded.Files;
@@ -120,7 +121,7 @@ internal static class WalVerifier
         return read == 0;
     }
 
-    public static bool IsWhole(ReadOnlySpan<byte> record) => Masked(Crc(~0u, record[6..])) == Expected(record);
+    public static bool IsWhole(ReadOnlySpan<byte> record) => Masked(Crc32.HashToUInt32(Crc32ParameterSet.Crc32C, record[6..])) == Expected(record);
 
     /// <summary>
     /// True if these bytes start with a whole record of another length. The length in the header is then damaged. The bytes after that
@@ -132,7 +133,7 @@ internal static class WalVerifier
         uint crc = BitOperations.Crc32C(~0u, rest[6]);
         for (int end = HeaderBytes; ; end++)
         {
-            if (Masked(crc) == expected && (rest.Length - end < HeaderBytes || BeginsWhole(rest[end..])))
+            if (Masked(~crc) == expected && (rest.Length - end < HeaderBytes || BeginsWhole(rest[end..])))
             {
                 return true;
             }
@@ -155,21 +156,5 @@ internal static class WalVerifier
 
     private static uint Expected(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadUInt32LittleEndian(record);
 
-    private static uint Masked(uint crc) => BitOperations.RotateRight(~crc, 15) + MaskDelta;
-
-    private static uint Crc(uint crc, ReadOnlySpan<byte> bytes)
-    {
-        while (bytes.Length >= sizeof(ulong))
-        {
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-            bytes = bytes[sizeof(ulong)..];
-        }
-
-        foreach (byte one in bytes)
-        {
-            crc = BitOperations.Crc32C(crc, one);
-        }
-
-        return crc;
-    }
+    private static uint Masked(uint crc) => BitOperations.RotateRight(crc, 15) + MaskDelta;
 }

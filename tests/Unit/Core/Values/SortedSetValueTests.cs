@@ -80,6 +80,9 @@ public sealed class SortedSetValueTests
     [InlineData("0.00001", "1.0000000000000001e-05")]
     [InlineData("5e-324", "4.9406564584124654e-324")]
     [InlineData("0x1.8p1", "3")]
+    [InlineData("0x10", "16")]
+    [InlineData("-0X.8", "-0.5")]
+    [InlineData("+0xA.P-1", "5")]
     [InlineData("-0", "-0")]
     [InlineData("0e9", "0")]
     [InlineData("+Infinity", "inf")]
@@ -97,6 +100,9 @@ public sealed class SortedSetValueTests
     [InlineData(" ", null)]
     [InlineData("nan", null)]
     [InlineData("1,5", null)]
+    [InlineData("0x", null)]
+    [InlineData("0x1p", null)]
+    [InlineData("0x1p99999999999", double.PositiveInfinity)]
     public void Some_texts_that_are_no_score_are_still_an_end_of_a_range(string text, double? bound)
     {
         var bytes = Encoding.ASCII.GetBytes(text);

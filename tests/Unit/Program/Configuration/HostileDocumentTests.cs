@@ -27,7 +27,7 @@ public sealed class HostileDocumentTests
     [InlineData("a: b: c\n", "f.yaml:1: not valid YAML")]
     [InlineData("service_name: x\nlisten_port: 1\n  default_ttl: 1\nlog_level: info\n", "f.yaml:3: not valid YAML")]
     [InlineData("service_name: x\n}\n", "f.yaml:2: not valid YAML")]
-    [InlineData("\nservice_name: a\0b\n", "f.yaml:2: control character U+0000")]
+    [InlineData("\nservice_name: a\0b\n", "f.yaml:2: not valid UTF-8")]
     [InlineData("\n\u001b[2J: x\n", "f.yaml:2: control character U+001B")]
     public void Each_is_refused_with_its_line(string yaml, string start) =>
         Assert.Contains(Reading.Problems(yaml), problem => problem.StartsWith(start, StringComparison.Ordinal));
@@ -36,10 +36,8 @@ public sealed class HostileDocumentTests
     public void Bytes_that_are_not_UTF8_are_refused_with_their_line()
     {
         Assert.Equal("f.yaml:2: not valid UTF-8: save the file as UTF-8", Assert.Single(Reading.Problems([.. "a: b\nc: "u8, 0xC3, 0x28])));
-        Assert.Equal(
-            "f.yaml:2: not valid UTF-16: save the file as UTF-8",
-            Assert.Single(
-                Reading.Problems([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a: b\nc: "), 0x00, 0xDC])));
+        Assert.Equal("f.yaml:1: not valid UTF-8: save the file as UTF-8", Assert.Single(Reading.Problems(Encoding.Unicode.GetBytes("a: b\n"))));
+        Assert.Equal("f.yaml:1: not valid UTF-8: save the file as UTF-8", Assert.Single(Reading.Problems(Encoding.BigEndianUnicode.GetBytes("a: b\n"))));
     }
 
     [Fact]

@@ -55,13 +55,11 @@ public sealed class OrdinaryValueTests
     }
 
     [Theory]
-    [InlineData("utf-16", true)]
-    [InlineData("utf-16", false)]
-    [InlineData("utf-16BE", true)]
-    [InlineData("utf-16BE", false)]
-    public void A_file_may_be_in_UTF16(string name, bool hasMark)
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void A_file_may_be_in_UTF16_with_a_byte_order_mark(string name)
     {
-        var bytes = Encoding.GetEncoding(name).GetBytes($"{(hasMark ? "\uFEFF" : "")}service_name: bücher\r\n");
+        var bytes = Encoding.GetEncoding(name).GetBytes("\uFEFFservice_name: bücher\r\n");
 
         Assert.Equal("bücher", Reading.Load(bytes).Options.Service.ServiceName);
     }

@@ -4,6 +4,7 @@ using Holdfast.Engines.Cassandra.Cql.Coordinators;
 using Holdfast.Engines.Cassandra.Cql.Core;
 using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Cassandra.Cql.Protocol;
+using Microsoft.Extensions.ObjectPool;
 
 namespace Holdfast.Engines.Cassandra.Cql.Execution;
 
