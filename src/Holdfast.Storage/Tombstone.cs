@@ -17,7 +17,6 @@ public enum TombstoneKind : byte
 
     /// <summary>
     /// <c>holdfast sessions end</c>. Its time lies <see cref="Tombstone.OperatorLeadMs"/> ahead, and it drops each save that arrives until then.
-    /// Version 0.5 ignores a time in the future.
     /// </summary>
     Operator = (byte)'4',
 }
@@ -29,7 +28,7 @@ public enum TombstoneKind : byte
 /// </remarks>
 /// <param name="ArrivedAtMs">When the logout reached Holdfast, by the store's clock.</param>
 /// <param name="ReplacedAtMs">The arrival of the <see cref="TombstoneKind.Logout"/> that an observed one has replaced; 0 for none.</param>
-/// <param name="Connection">The id of the connection that has sent the logout; 0 for unknown. Version 0.5 ignores it.</param>
+/// <param name="Connection">The id of the connection that has sent the logout; 0 for unknown.</param>
 public readonly record struct Tombstone(TombstoneKind Kind, long ArrivedAtMs = 0, long ReplacedAtMs = 0, long Connection = 0)
 {
     /// <summary>A tombstone that is not final expires this long after its logout has arrived. No write may wait longer.</summary>

@@ -102,7 +102,7 @@ public abstract class KeyNamesContract : IAsyncDisposable
         Assert.Equal(("v", "v"), (await _store.Text(Key("idle")), await _store.Text(Key("used"))));
         Assert.Equal(["named", "used"], (await _store.List(0)).Names);
         var exported = await _store.Capabilities.SealedExport!.ExportAsync(0, 0, default);
-        Assert.All(exported.Entries, entry => Assert.InRange(entry.Bytes[0], 1, 2)); // as version 0.4 can read them
+        Assert.All(exported.Entries, entry => Assert.InRange(entry.Bytes[0], 1, 2));
         Clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal((null, null, 2), (await _store.Text(Key("idle")), await _store.Text(Key("used")), await _store.Count(0)));
     }

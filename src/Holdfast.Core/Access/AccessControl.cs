@@ -155,7 +155,7 @@ public sealed class AccessControl
         }
     }
 
-    /// <summary>The user name matters only if callers share a password. HTTP clients and proxies of 0.4.0 send no user name.</summary>
+    /// <summary>The user name matters only if callers share a password. HTTP clients send no user name.</summary>
     private string? LogInWithPassword(string hash, LoginAttempt attempt) =>
         _users?.LogIn(hash, attempt.User) ?? _list?.FindPassword(hash, attempt.User) ?? _passwords?.LogIn(hash, attempt) ?? _list?.FindUnsharedPassword(hash);
 

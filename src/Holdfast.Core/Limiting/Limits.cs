@@ -56,10 +56,9 @@ public sealed class Limits
     public bool AllowsEndlessLife { get; }
 
     /// <summary>For a proxy, which has the limit of its instances.</summary>
-    /// <param name="reported">Null for instances of 0.3.0, which report no limit.</param>
-    public void AdoptCommandValueBytes(long? reported)
+    public void AdoptCommandValueBytes(long most)
     {
-        if (reported is { } most && most != CommandValueBytes.Most)
+        if (most != CommandValueBytes.Most)
         {
             CommandValueBytes = new("max_value_bytes", most, _hits);
         }

@@ -1,7 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Operations;
 using Holdfast.Options;
-using Holdfast.Peers;
 using Holdfast.Storage;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -9,11 +8,7 @@ using Holdfast.Values.Paging;
 namespace Holdfast.Pages;
 
 /// <summary>Decides which collections lie in pages, and how large one may grow. Thread-safe.</summary>
-/// <remarks>
-/// Version 0.4 answers a root with an error, and never as a missing key. So an instance creates no pages while the list of
-/// instances has one of that version. A large collection that 0.4 has written gets its pages at its next write.
-/// </remarks>
-public sealed class PagePolicy(RedisOptions options, IEntryStore store, Roster roster, Limits limits)
+public sealed class PagePolicy(RedisOptions options, IEntryStore store, Limits limits)
 {
     private static readonly Limitation s_noPages = new(
         "this storage keeps a collection in one entry",
@@ -23,23 +18,18 @@ public sealed class PagePolicy(RedisOptions options, IEntryStore store, Roster r
         "redis.page_bytes is 0",
         "Shorten the collection, or remove redis.page_bytes to allow large collections."
     );
-    private static readonly Limitation s_olderPeer = new(
-        "an instance of version 0.4 may share the storage",
-        "Upgrade all instances to allow large collections."
-    );
 
     public PageLimits Limits { get; } = options.PageBytes > 0 ? PageLimits.Of(options.PageBytes) : PageLimits.Default;
 
     public PageCache Cache { get; } = new();
 
-    private Limitation? WhyNoNewPages => WhyNoNewPagesIn(store, options, roster);
+    private Limitation? WhyNoNewPages => WhyNoNewPagesIn(store, options);
 
-    /// <summary>Returns why an instance may not write new pages now, or null.</summary>
-    public static Limitation? WhyNoNewPagesIn(IEntryStore store, RedisOptions options, Roster roster) =>
+    /// <summary>Returns why an instance may not write new pages, or null.</summary>
+    public static Limitation? WhyNoNewPagesIn(IEntryStore store, RedisOptions options) =>
         store.Capabilities.PageOwners is null ? s_noPages
         : options.PageBytes == 0 ? s_turnedOff
-        : roster.AllReadPages ? null
-        : s_olderPeer;
+        : null;
 
     /// <summary>Whether the next write of a value stores it in pages.</summary>
     public bool WantsPages(EntryValue? value) =>

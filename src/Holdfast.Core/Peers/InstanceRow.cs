@@ -19,25 +19,21 @@ public sealed record InstanceRow(
     IReadOnlyDictionary<string, string> Settings
 )
 {
-    public const string PagesFormat = "pages";
-    public const string HistoryFormat = "history";
-
     /// <summary>The final tombstones of sessions whose id the next login uses again.</summary>
     public const string ReusedIdsFormat = "reused ids";
 
-    public const string DatabasesSetting = "redis.databases";
-    public const string PagesSetting = "redis.page_bytes";
     public const string SecretSetting = "listing.key_file";
     public const string PreviousSecretSetting = "listing.previous_key_file";
 
-    /// <summary>Ends the name of a secret's second digest, which ignores line ends as its cipher does. Version 0.4 lacks it.</summary>
+    /// <summary>Ends the name of a secret's second digest, which ignores line ends as its cipher does.</summary>
     public const string AsText = " as text";
 
     /// <summary>The <see cref="Formats"/> of this release. Add each new kind of entry, and write it only when all peers list it.</summary>
-    public static IReadOnlyList<string> OwnFormats { get; } = [PagesFormat, HistoryFormat, ReusedIdsFormat];
+    /// <remarks>Version 0.7 writes pages and trusts the history only if all its peers list those two.</remarks>
+    public static IReadOnlyList<string> OwnFormats { get; } = ["pages", "history", ReusedIdsFormat];
 
     /// <summary>The kinds of entries that the instance reads and maintains.</summary>
-    /// <remarks>Null up to version 0.5. When such a peer writes the list, each row loses this field until its next renewal.</remarks>
+    /// <remarks>Optional, because the row of an instance that is too old must still be read and reported.</remarks>
     public IReadOnlyList<string>? Formats { get; init; }
 
     /// <summary>The marks of the instance's <see cref="Storage.ValueSecrets"/>.</summary>
@@ -54,15 +50,7 @@ public sealed record InstanceRow(
     [JsonIgnore]
     public string Place => Digest(Encoding.UTF8.GetBytes($"{Machine} {Address}"));
 
-    /// <summary>False for version 0.4, whose deletes leave no record.</summary>
-    [JsonIgnore]
-    public bool KeepsHistory => Formats?.Contains(HistoryFormat) ?? Settings.ContainsKey("sessions.history");
-
-    /// <summary>False for version 0.4, which takes a paged collection for damaged.</summary>
-    [JsonIgnore]
-    public bool ReadsPages => Formats?.Contains(PagesFormat) ?? Settings.ContainsKey(PagesSetting);
-
-    /// <summary>An instance of another version may not tell all settings. Version 0.4 always has 16 databases.</summary>
+    /// <summary>An instance of another version may not tell all settings.</summary>
     public bool AgreesWith(InstanceRow other, string setting) =>
         setting switch
         {
@@ -85,8 +73,7 @@ public sealed record InstanceRow(
         Convert.ToHexStringLower(SHA256.HashData([.. "holdfast-peers\0"u8, .. bytes]).AsSpan(0, 8));
 
     private bool IsSecretOf(InstanceRow other, string ownSetting) =>
-        Array.Exists(["", AsText], form => DigestOf(ownSetting + form) is { } own && own == other.DigestOf(SecretSetting + form));
+        DigestOf(ownSetting + AsText) is { } own && own == other.DigestOf(SecretSetting + AsText);
 
-    private string? DigestOf(string setting) =>
-        Settings.GetValueOrDefault(setting) ?? (setting == DatabasesSetting ? Digest("16"u8) : null);
+    private string? DigestOf(string setting) => Settings.GetValueOrDefault(setting);
 }

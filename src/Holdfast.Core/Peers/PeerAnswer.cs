@@ -10,7 +10,7 @@ public sealed record PeerAnswer(string Id, string Place, PeerState State)
     /// <summary>With this header, <c>/readyz</c> gives a peer's answer. A path of its own could hide a session of that name.</summary>
     public const string Header = "Holdfast-Peer";
 
-    /// <summary>Whether requests of the instance's own clients fail. Version 0.4.0 neither sends nor reads this.</summary>
+    /// <summary>Whether requests of the instance's own clients fail.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ClientsFail { get; init; }
 }

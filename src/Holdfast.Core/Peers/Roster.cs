@@ -30,12 +30,6 @@ public sealed class Roster(InstanceRow? own)
     /// <summary>Completes when the listed peers have been asked once.</summary>
     public Task FirstRound => _firstRound.Task;
 
-    /// <summary>Whether all instances on the storage are known to read large collections.</summary>
-    public bool AllReadPages => ReadRows()?.All(row => row.ReadsPages) is true;
-
-    /// <summary>Whether a peer is of a version that records no history.</summary>
-    public bool HasPeerWithoutHistory => Current.Any(peer => !peer.Row.KeepsHistory);
-
     /// <summary>The peers, except the retired ones.</summary>
     public IEnumerable<Peer> Current => _peers.Where(peer => !peer.IsRetired);
 

@@ -61,7 +61,7 @@ public sealed class SessionService
             ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
             : null;
         Tombstones = new(options, store, roster, meters, time, logger);
-        Pages = new(options.Redis, store, roster, Limits);
+        Pages = new(options.Redis, store, Limits);
         Repaired = new(store, logger);
         Broker = new(options.Redis, store, new MessageBudget(Limits), meters, time, logger, oldBus) { Users = users };
     }

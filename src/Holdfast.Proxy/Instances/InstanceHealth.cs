@@ -36,7 +36,7 @@ public sealed class InstanceHealth
     /// <summary>Why the last probe has failed; null if it has not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether the last probe has found a server that is no instance of Holdfast.</summary>
+    /// <summary>Whether the last probe has found a server that is no instance of Holdfast, or one that is too old.</summary>
     public bool IsOtherServer { get; private set; }
 
     /// <summary>Whether the process of the last report has begun an orderly stop.</summary>
@@ -133,8 +133,7 @@ public sealed class InstanceHealth
             : InstanceState.Serving;
     }
 
-    private bool IsFarSlowerThan(InstanceHealth other) =>
-        other.Report?.ReadMs is not null && UsualLatency.IsHang(ReadLatency, other.ReadLatency, s_overdue);
+    private bool IsFarSlowerThan(InstanceHealth other) => UsualLatency.IsHang(ReadLatency, other.ReadLatency, s_overdue);
 
     private bool IsSilent(TimeSpan now) => UsualLatency.IsHang(now - _askedAt, _roundTrip.Value, s_overdue);
 

@@ -72,10 +72,16 @@ public sealed class InstanceLinks(ProxiedInstance instance, INetwork network, Bu
         }
     }
 
-    /// <param name="isReusable">Whether no command is under way on it, and no state of its client can reach the next one.</param>
-    public void Release(Link link, bool isReusable)
+    /// <param name="isReusable">Whether no command is under way on it, and a reset removes all state of its client.</param>
+    /// <param name="needsReset">Whether its client has left any state on it.</param>
+    public void Release(Link link, bool isReusable, bool needsReset)
     {
         Interlocked.Decrement(ref _clients);
+        if (isReusable && needsReset)
+        {
+            link.Reset();
+        }
+
         if (!isReusable || !TryKeep(link, s_idleTimeout))
         {
             link.Dispose();

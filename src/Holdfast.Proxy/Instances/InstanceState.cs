@@ -26,7 +26,7 @@ public enum InstanceState
     /// <summary>The proxy has not checked its storage yet.</summary>
     Unconfirmed,
 
-    /// <summary>It has another storage, lacks the password of the others, or is no instance of Holdfast.</summary>
+    /// <summary>It has another storage, lacks the password of the others, is too old, or is no instance of Holdfast.</summary>
     Refused,
 }
 

@@ -16,21 +16,12 @@ public sealed record InstanceStatus(
     string? Warning
 )
 {
-    private const string Unfenced =
-        "The proxy repeats a write only if the instance has closed its connection, and cannot stop a first attempt that still reaches the storage.";
-
-    private const string TakesNoAges =
-        "is older than this proxy, so a write that waits or is repeated can undo a later logout. Upgrade all instances before the proxies.";
-
     public int Clients { get; init; }
 
     public static InstanceStatus Of(ProxiedInstance instance, DateTimeOffset now)
     {
         var (address, report) = (instance.Address.ToString(), instance.Report);
-        string?[] found = instance.State.TakesCommands()
-            ? [FindLimits(report!), report!.Uptime is null ? TakesNoAges : null]
-            : [];
-        var warning = found.OfType<string>().ToList() is [_, ..] limits ? $"{address} {string.Join(" It ", limits)}" : null;
+        var warning = instance.State.TakesCommands() && FindLimits(report!) is { } limits ? $"{address} {limits}" : null;
         return new(address, instance.State.ToName(), now, Explain(instance.State, instance.Health), report?.Version, warning);
     }
 
@@ -57,7 +48,8 @@ public sealed record InstanceStatus(
             InstanceState.Unconfirmed =>
                 "the other instances have not seen it in their storage yet. This is normal for a few seconds after its start",
             InstanceState.Refused when health.IsOtherServer =>
-                "it is not the Redis port of Holdfast 0.3.0 or later, and may be a real Redis with other sessions. Remove it from proxy.to",
+                $"it is not the Redis port of Holdfast {ReleaseInfo.OldestPeer} or later ({health.Problem}). Upgrade an older Holdfast. "
+                    + "Remove any other server from proxy.to, because it may be a real Redis with other sessions",
             InstanceState.Refused when health.Membership.Login == LoginVerdict.Exposed =>
                 "it asks this proxy for no password, and other machines can reach the proxy. Set redis.password on the instance, and keep "
                     + "the proxy's certificate out of its access.file. Or set the proxy's redis.listen_address to 127.0.0.1",
@@ -74,11 +66,9 @@ public sealed record InstanceStatus(
     private static string? FindLimits(InstanceReport report) =>
         report switch
         {
-            { IsOldRelease: true } =>
-                $"is Holdfast {report.Version}. {Unfenced} A stop can leave a counter, a script or EXEC in doubt. The proxy cannot check "
-                    + "which storage the instance has, whether it can read that, and which limits it has. Upgrade the instance.",
             { HasFences: false } =>
-                $"forwards its writes to the other store of a move. {Unfenced} 'holdfast move status' has the next step.",
+                "forwards its writes to the other store of a move. The proxy repeats a write only if the instance has closed its connection, "
+                    + "and cannot stop a first attempt that still reaches the storage. 'holdfast move status' has the next step.",
             { Storage: null } =>
                 "cannot write an id into its storage, so the proxy cannot check which storage it has. Run 'holdfast status' on its machine.",
             _ => null,

@@ -12,6 +12,6 @@ public enum ProbeFailure
     /// <summary>A server accepts connections, but the handshake fails.</summary>
     Handshake,
 
-    /// <summary>The server is no instance of Holdfast.</summary>
+    /// <summary>The server is no instance of Holdfast, or one that is too old.</summary>
     OtherServer,
 }

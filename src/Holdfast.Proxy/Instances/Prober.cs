@@ -14,14 +14,7 @@ internal sealed class Prober(ProxiedInstance instance, InstancePool pool, TimePr
     /// <summary>After this time, a probe tries a new connection. The old one may have been dropped on the way.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>0.3.0 answers this without a login, and tells its operator nothing of it.</summary>
-    private static readonly Arguments s_oldProbe = Arguments.Of("RESET");
-
-    /// <summary>0.3.0 logs each NOAUTH. So after one, this is sent again only when a probe has failed.</summary>
-    private static readonly Arguments s_loginCheck = Arguments.Of("HELLO", "2");
-
     private Link? _link;
-    private bool _oldReleaseNeedsLogin;
 
     /// <summary>Runs until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -65,7 +58,6 @@ internal sealed class Prober(ProxiedInstance instance, InstancePool pool, TimePr
             // An instance closes a connection that has not logged in for ten seconds. One that hangs stays silent.
             if (either.IsCancellationRequested || !(isNew || isOrderly))
             {
-                _oldReleaseNeedsLogin &= !either.IsCancellationRequested;
                 return false;
             }
 
@@ -76,22 +68,18 @@ internal sealed class Prober(ProxiedInstance instance, InstancePool pool, TimePr
                 HandshakeException => ProbeFailure.Handshake,
                 _ => isOrderly ? ProbeFailure.Goodbye : ProbeFailure.Unreachable,
             };
-            _oldReleaseNeedsLogin = false;
             pool.Note(instance, (health, now) => health.NoteFailure(kind, problem, now));
             return true;
         }
     }
 
-    private async Task<InstanceReport> AskAsync(Link link, CancellationToken cancellationToken)
+    /// <exception cref="HandshakeException">The instance is too old for this proxy.</exception>
+    private static async Task<InstanceReport> AskAsync(Link link, CancellationToken cancellationToken)
     {
-        if (link.Process.Length > 0)
-        {
-            var reply = await link.AskAsync(ProxyProtocol.Probe, cancellationToken);
-            return InstanceReport.Parse((ReplyScanner.StringIn(reply) ?? reply).Span);
-        }
-
-        var answer = await link.AskAsync(_oldReleaseNeedsLogin ? s_oldProbe : s_loginCheck, cancellationToken);
-        _oldReleaseNeedsLogin |= answer.Span.StartsWith("-NOAUTH"u8);
-        return InstanceReport.OfOldRelease with { NeedsLogin = _oldReleaseNeedsLogin };
+        var reply = await link.AskAsync(ProxyProtocol.Probe, cancellationToken);
+        var report = InstanceReport.Parse((ReplyScanner.StringIn(reply) ?? reply).Span);
+        return ReleaseInfo.IsTooOld(report.Version)
+            ? throw new HandshakeException($"it is Holdfast {report.Version}") { IsOtherServer = true }
+            : report;
     }
 }

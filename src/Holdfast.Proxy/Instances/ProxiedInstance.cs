@@ -58,10 +58,10 @@ public sealed class ProxiedInstance
     /// <summary>Whether a link leads to the process that was last probed.</summary>
     public bool IsCurrent(Link link) => link.Process == Report?.Process;
 
-    /// <summary>Estimates <see cref="InstanceReport.Uptime"/> of the process behind a link. Null if that takes no <see cref="AgeHeader"/>.</summary>
+    /// <summary>Estimates <see cref="InstanceReport.Uptime"/> of the process behind a link. Null if the last probe has met another process.</summary>
     public (TimeSpan Uptime, TimeSpan RoundTrip)? ClockOf(Link link) =>
-        _answer is { Report.Uptime: { } then } answer && answer.Report.Process == link.Process
-            ? (then + _time.GetElapsedTime(answer.At), answer.RoundTrip)
+        _answer is { } answer && answer.Report.Process == link.Process
+            ? (answer.Report.Uptime + _time.GetElapsedTime(answer.At), answer.RoundTrip)
             : null;
 
     /// <summary>The state of the process behind a link. Another server may have taken its address.</summary>

@@ -121,7 +121,7 @@ internal static class StorageChoice
         {
             // An instance that can read would have found the id of the known storage.
             return !report.CanRead ? membership.Verdict
-                : known is null || report.IsOldRelease ? StorageMatch.Unchecked
+                : known is null ? StorageMatch.Unchecked
                 : StorageMatch.OtherStorage;
         }
 

@@ -8,12 +8,6 @@ namespace Holdfast.Proxy.Links;
 /// <summary>The first exchange on a link. It finds out whether the server is Holdfast, and needs no password.</summary>
 internal static class Greeting
 {
-    /// <summary>
-    /// Redis and Holdfast 0.3.0 refuse <c>HELLO PROXY</c> with the same words. Both quote this unknown option in their error, but only
-    /// Holdfast replaces its control character. Any command that names the server needs a login, and its refusal would alert the operator.
-    /// </summary>
-    private static readonly Arguments s_unknownOption = Arguments.Of("HELLO", "2", "holdfast\u0001");
-
     /// <summary>Returns <see cref="InstanceReport.Process"/>.</summary>
     /// <exception cref="HandshakeException">The server is no instance, or does not take the link.</exception>
     public static async Task<string> ExchangeAsync(Link link, CancellationToken cancellationToken)
@@ -24,14 +18,8 @@ internal static class Greeting
             return Encoding.ASCII.GetString(process.Span);
         }
 
-        var answer = UnknownCommands.Printable(reply.Span[1..^2], longest: 100);
-        var mayBeOldRelease = answer.StartsWith("ERR Protocol version", StringComparison.Ordinal);
-        if (mayBeOldRelease && (await AskAsync(link, s_unknownOption, cancellationToken)).Span.EndsWith("'holdfast_'\r\n"u8))
-        {
-            return "";
-        }
-
         // An instance replies LOADING while it opens its store.
+        var answer = UnknownCommands.Printable(reply.Span[1..^2], longest: 100);
         throw new HandshakeException($"it answers '{answer}'")
         {
             IsOtherServer = !answer.StartsWith("LOADING", StringComparison.Ordinal),

@@ -62,18 +62,12 @@ public sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Strea
         _ownReplies++;
     }
 
-    /// <summary>Makes the instance forget the last client. Returns false for 0.3.0, whose RESET keeps the name of the library.</summary>
-    public bool TryReset()
+    /// <summary>Makes the instance forget the last client.</summary>
+    public void Reset()
     {
-        if (Process.Length == 0)
-        {
-            return false;
-        }
-
         Rest();
         AddOwn(ProxyProtocol.Reset);
         Load = null;
-        return true;
     }
 
     /// <summary>Returns the number for the next <see cref="Receipt"/>, which is never 0.</summary>

@@ -99,7 +99,7 @@ public sealed class AbandonedLinks(InstancePool pool, KnownScripts scripts, Time
         {
             if (link is not null)
             {
-                instance.Links.Release(link, isReusable && link.TryReset());
+                instance.Links.Release(link, isReusable, needsReset: true);
             }
         }
     }

@@ -150,12 +150,12 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
             return;
         }
 
-        isReusable =
-            isReusable && !Fencing.HasLeftTraces && link.OnMessage is null && (!context.Client.HasLeftTraces || link.TryReset());
+        isReusable = isReusable && !Fencing.HasLeftTraces && link.OnMessage is null;
+        var needsReset = context.Client.HasLeftTraces;
         Link = null;
         Fencing.NoteLeft(Instance);
         context.Client.LoseLink();
-        Instance.Links.Release(link, isReusable);
+        Instance.Links.Release(link, isReusable, needsReset);
     }
 
     /// <summary>Call this when all commands have their replies, or the client has left.</summary>
@@ -173,13 +173,7 @@ internal sealed class Failover(RelayContext context, HangWatch watch)
         }
     }
 
-    private void NameClient()
-    {
-        if (Link is not null && Instance.Report is { TakesClientAddress: true } report && report.Process == Link.Process)
-        {
-            Link.NameClient(context.Connection.Wire.Address);
-        }
-    }
+    private void NameClient() => Link?.NameClient(context.Connection.Wire.Address);
 
     /// <summary>A transaction stays while its instance can serve, because it would lose its watches. A subscriber would lose messages.</summary>
     private bool IsStillChosen(InstanceState state)

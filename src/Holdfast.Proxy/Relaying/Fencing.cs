@@ -9,7 +9,7 @@ namespace Holdfast.Proxy.Relaying;
 /// The next link first raises the fence of the lost one. If the storage orders writes by timestamps, each attempt also gets a window of
 /// timestamps. A repeat's window begins after the lost attempt's window. So the storage keeps the repeat, even if a clock is wrong.
 /// <para>
-/// If only 0.3.0 serves, nobody can raise the fence. So an instance also checks whether the proxy has closed the link, and then
+/// While a move forwards the writes, nobody can raise the fence. So an instance also checks whether the proxy has closed the link, and then
 /// stops at the first write that is not a delete.
 /// </para>
 /// </remarks>

@@ -47,7 +47,7 @@ internal sealed class HangEvidence(
             own >= InstanceState.Ejected
             && pool.Choose(CanTakeOver) is { } best
             && best.State < own
-            && UsualLatency.IsHang(waited, ReadLatencyOf(best), Hang.Threshold);
+            && UsualLatency.IsHang(waited, best.ReadLatency, Hang.Threshold);
         _failsAloneSince = failsAlone ? _failsAloneSince ?? waited : null;
         _silentAloneSince = failsAlone && own is InstanceState.Silent or InstanceState.Down ? _silentAloneSince ?? waited : null;
         var noneCanWrite = pool.Choose(one => one.CanWrite) is null;
@@ -98,14 +98,11 @@ internal sealed class HangEvidence(
 
     private bool CanTakeOver(ProxiedInstance other) => _needsFence ? other.CanFenceNow : other.State.CanServe();
 
-    /// <summary>An older release does not report its latency. It has the same storage as this instance.</summary>
-    private TimeSpan ReadLatencyOf(ProxiedInstance other) => (other.Report?.ReadMs is null ? instance : other).ReadLatency;
-
     private TimeSpan? ExpectedWaitOn(ProxiedInstance target, TimeSpan waited)
     {
         var roundTrip = _needsFence
             ? context.Services.Trials.Measure(target, ExpectedLogin(), maxAge: waited)
-            : ReadLatencyOf(target);
+            : target.ReadLatency;
         var commandsWithMargin = Math.Max(_commands.Length, 1) + 1;
         var askedTicks = underWay
             .Where(request => request.Name == "WAIT")

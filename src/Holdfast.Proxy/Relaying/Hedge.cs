@@ -40,7 +40,7 @@ internal sealed class Hedge(
             {
                 Link.TellLoad(load, instance.Report);
                 Reply = await Link.AskAsync(scripts.Expand(read, Link) ?? read.Arguments, _lost.Token);
-                hasWon = !ProxyErrors.IsOldOutage(Reply.Span) && tryWin(this);
+                hasWon = tryWin(this);
             }
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
@@ -52,7 +52,8 @@ internal sealed class Hedge(
         {
             instance.Links.Release(
                 Link,
-                isReusable: !Reply.IsEmpty && read.Command?.Has(Traits.Subscribes) is not true && Link.TryReset()
+                isReusable: !Reply.IsEmpty && read.Command?.Has(Traits.Subscribes) is not true,
+                needsReset: true
             );
         }
     }

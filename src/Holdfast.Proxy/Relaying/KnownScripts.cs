@@ -52,10 +52,9 @@ public sealed class KnownScripts
 
         lock (_texts)
         {
-            // 0.3.0 does not name its process.
             return
                 _texts.TryGetValue(Encoding.Latin1.GetString(request.Arguments[1].Span), out var known)
-                && (known.Process != link.Process || link.Process.Length == 0)
+                && known.Process != link.Process
                 ? new([(request.Name == "EVALSHA" ? "EVAL"u8 : "EVAL_RO"u8).ToArray(), known.Text, .. request.Arguments.From(2)])
                 : null;
         }

@@ -43,7 +43,7 @@ internal sealed class LeftDelete(ProxyServices services, Handshake handshake, Ar
         {
             if (link is not null)
             {
-                instance.Links.Release(link, isReusable && link.TryReset());
+                instance.Links.Release(link, isReusable, needsReset: true);
             }
         }
     }

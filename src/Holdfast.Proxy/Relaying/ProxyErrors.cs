@@ -17,7 +17,4 @@ internal static class ProxyErrors
 
     /// <summary>What an instance answers at the end of its wait.</summary>
     public static readonly string Unavailable = Errors.Of(OperationException.StorageFailed(Outcome.Unavailable)).Message;
-
-    /// <summary>Whether a reply of 0.3.0 says that its storage has failed.</summary>
-    public static bool IsOldOutage(ReadOnlySpan<byte> reply) => reply.StartsWith("-ERR storage unavailable"u8);
 }

@@ -247,11 +247,6 @@ public sealed class Relay : IDisposable
                 _ages.NoteMissedDeadline();
                 _writer.Write(link, _underWay);
             }
-            else if (link.Process.Length == 0 && ProxyErrors.IsOldOutage(reply.Span))
-            {
-                link.Abort(); // it goes on with the commands behind this one
-                Lose(new(GoodbyeReason.Outage, InDoubt: _underWay));
-            }
             else
             {
                 Accept(reply);

@@ -50,8 +50,7 @@ internal sealed class RelayContext(ProxyServices services, ClientConnection conn
     public bool IsOverdue => TimeLeft <= -s_grace;
 
     /// <summary>Whether a fence stops the writes of a link. An earlier process has ended, and its writes with it.</summary>
-    public static bool HasFence(Link link, ProxiedInstance instance) =>
-        link.Process.Length > 0 && (!instance.IsCurrent(link) || instance.Report!.HasFences);
+    public static bool HasFence(Link link, ProxiedInstance instance) => !instance.IsCurrent(link) || instance.Report!.HasFences;
 
     /// <summary>Changes the state, unless the connection is closing.</summary>
     public void Become(RelayState next)

@@ -26,6 +26,11 @@ internal static class PeerFindings
         var silent = $"{name} does not answer{(peer.Row.Urls.Count == 0 ? "" : $" at {string.Join(" or ", peer.Row.Urls)}")}";
         return peer.State switch
         {
+            not PeerState.Gone when ReleaseInfo.IsTooOld(peer.Row.Version) => new(
+                Impact.AtRisk,
+                $"{name} is Holdfast {peer.Row.Version}, and cannot share a storage with this release: it can undo logouts, "
+                    + $"and fail on new entries. Stop it, or upgrade it to {ReleaseInfo.OldestPeer} or later."
+            ),
             PeerState.Serving when peer.ClientsFail => new(
                 Impact.AtRisk,
                 $"{name} fails requests of its clients. Its status has the cause. Stop no other instance meanwhile."

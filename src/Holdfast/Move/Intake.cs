@@ -2,7 +2,6 @@ using Holdfast.Frameworks;
 using Holdfast.Move.Old;
 using Holdfast.Options;
 using Holdfast.Pages;
-using Holdfast.Peers;
 using Holdfast.Storage;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
@@ -61,10 +60,10 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
 
     /// <summary>The same for a running instance.</summary>
     /// <param name="store">As clients see it.</param>
-    public Intake Into(IEntryStore store, Roster roster) =>
+    public Intake Into(IEntryStore store) =>
         this with
         {
-            WhyNoNewPages = () => PagePolicy.WhyNoNewPagesIn(store, Redis, roster),
+            WhyNoNewPages = () => PagePolicy.WhyNoNewPagesIn(store, Redis),
         };
 
     /// <summary>Larger collections are forwarded item by item, and copied in parts. An entry of .NET's cache never is.</summary>

@@ -42,7 +42,7 @@ internal sealed class Mover : IAsyncDisposable
         (_store, _time, _logger) = (store, time, logger);
         _old = options.From is { } url ? new(RedisUrl.Parse(url), options, intake.MostValueBytes, () => store.NowMs, time) : null;
         _moving = new(store, _old, intake.DatabaseCount);
-        _intake = intake.Into(_moving, roster);
+        _intake = intake.Into(_moving);
         _record = new(store, Follow);
         _start = _old is null ? null : new(_old, store, _record, _intake.DatabaseCount, options.Timeout);
         _source = _old is null ? null : new(_old, _record, time, logger);

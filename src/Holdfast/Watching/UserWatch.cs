@@ -24,7 +24,6 @@ internal sealed class UserWatch : IUserObserver
 
     private readonly IEntryStore _store;
     private readonly Func<bool> _hasLeftPool;
-    private readonly Roster _roster;
     private readonly TimeProvider _time;
     private readonly MissCauses _misses;
     private readonly MissInquiry _inquiry;
@@ -51,7 +50,7 @@ internal sealed class UserWatch : IUserObserver
     )
     {
         (_store, _time, _alarm, Options) = (store, time, new(logger), options);
-        (_hasLeftPool, _roster) = (hasLeftPool, roster);
+        _hasLeftPool = hasLeftPool;
         History = new(store, options.History, time, logger);
         Flushes = new(History, store, logger, options.Redis.DatabaseCount);
         (Applications, _misses, _inquiry) = (new(History, store), new(History, Flushes), new(store, History, Flushes));
@@ -165,11 +164,7 @@ internal sealed class UserWatch : IUserObserver
         {
             await (judges || _misses.HasWork ? Flushes.RefreshAsync(cancellationToken) : Task.CompletedTask);
             await _misses.LookUpAsync(cancellationToken);
-            await _inquiry.RunAsync(
-                [.. Sample.Sessions],
-                _store.Traits.HasOtherWriters || _roster.HasPeerWithoutHistory,
-                cancellationToken
-            );
+            await _inquiry.RunAsync([.. Sample.Sessions], _store.Traits.HasOtherWriters, cancellationToken);
             await Applications.TendAsync(cancellationToken);
         }
         catch (StoreFailedException)

@@ -38,22 +38,4 @@ public sealed class AgeTests
             await redis.ExpectAsync($"SET b {new string('x', 3000)} -> -", "INCR a -> :1", "GET a -> $1 1");
             await suffering;
         });
-
-    [Fact]
-    public void An_instance_that_takes_no_ages_gets_none_and_the_operator_learns_the_remedy() =>
-        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
-        {
-            var instance = site.AddInstance();
-            instance.TakesNoAges = true;
-            var proxy = await site.StartAsync();
-            var redis = proxy.Connect();
-
-            await redis.ExpectAsync("SET a 1 -> +OK", "INCR a -> :2");
-            Assert.Contains("Upgrade all instances before the proxies", site.Log, StringComparison.Ordinal);
-
-            instance.TakesNoAges = false;
-            await site.SufferAsync(instance, Fault.Stop, TimeSpan.FromSeconds(1));
-            await redis.ExpectAsync("INCR a -> :3");
-            Assert.Null(Assert.Single(proxy.Services.Pool.Describe()).Warning);
-        });
 }

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Holdfast.Simulation.Tests.Proxying;
 
-/// <summary>In front of instances of 0.3.0, which have no fences.</summary>
+/// <summary>In front of instances that are too old, or that have no fences.</summary>
 public sealed class OldReleaseTests
 {
     [Theory]
@@ -24,29 +24,38 @@ public sealed class OldReleaseTests
         );
 
     [Fact]
-    public void The_proxy_says_which_promises_it_cannot_keep_until_the_upgrade() =>
+    public void The_proxy_says_which_promises_it_cannot_keep_without_fences() =>
         Run(
-            async (site, proxy) =>
+            async (_, proxy) =>
             {
-                var redis = proxy.Connect();
-                await redis.ExpectAsync("SET a 1 -> +OK");
+                await proxy.Connect().ExpectAsync("SET a 1 -> +OK");
+
                 Assert.All(proxy.Services.Pool.Describe(), instance =>
                     Assert.Contains("cannot stop a first attempt", instance.Warning)
                 );
-                Assert.Contains("Warning 10.0.0.1:6379 is Holdfast 0.3.0", site.Log, StringComparison.Ordinal);
-
-                foreach (var instance in site.Instances)
-                {
-                    var upgrading = site.SufferAsync(instance, Fault.Kill, TimeSpan.FromSeconds(1));
-                    instance.IsOldRelease = false;
-                    await redis.ExpectAsync("GET a -> $1 1");
-                    await upgrading;
-                    await site.UntilAllServeAsync(proxy);
-                }
-
-                Assert.All(proxy.Services.Pool.Describe(), instance => Assert.Null(instance.Warning));
             }
         );
+
+    [Theory]
+    [InlineData(null, "(it answers 'ERR Protocol version")]
+    [InlineData("0.4.0", "(it is Holdfast 0.4.0)")]
+    [InlineData("0.6.0", "(it is Holdfast 0.6.0)")]
+    public void An_instance_older_than_0_7_gets_no_command_until_its_upgrade(string? version, string cause) =>
+        ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
+        {
+            var instance = site.AddInstance();
+            (instance.Version, instance.KnowsNoProxies) = (version, version is null);
+            instance.Start();
+            var proxy = site.StartProxy();
+
+            await proxy.Connect().ExpectAsync("GET a -> -LOADING");
+            Assert.Equal(("refused", 0), (proxy.States, instance.Reads));
+            Assert.Contains($"Holdfast 0.7 or later {cause}", proxy.Services.Pool.Describe()[0].Reason);
+
+            (instance.Version, instance.KnowsNoProxies) = ("0.7.0", false);
+            await site.UntilAllServeAsync(proxy);
+            await proxy.Connect().ExpectAsync("GET a -> $-1");
+        });
 
     [Theory]
     [InlineData(Fault.Freeze, 10, "+OK")]
@@ -56,7 +65,7 @@ public sealed class OldReleaseTests
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
             var current = site.AddInstance();
-            site.AddInstance().IsOldRelease = true;
+            site.AddInstance().HasNoFences = true;
             var proxy = await site.StartAsync();
             var page = proxy.Connect();
             Assert.Same(current, await site.InstanceOfAsync(page));
@@ -72,11 +81,11 @@ public sealed class OldReleaseTests
         });
 
     [Fact]
-    public void A_write_moves_past_the_old_release_to_an_instance_that_can_fence() =>
+    public void A_write_moves_past_an_instance_without_fences_to_one_that_can_fence() =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            var (frozen, old, _) = (site.AddInstance(), site.AddInstance(), site.AddInstance());
-            old.IsOldRelease = true;
+            var (frozen, unfenced, _) = (site.AddInstance(), site.AddInstance(), site.AddInstance());
+            unfenced.HasNoFences = true;
             var page = (await site.StartAsync()).Connect();
             Assert.Same(frozen, await site.InstanceOfAsync(page));
             frozen.Freeze();
@@ -88,23 +97,10 @@ public sealed class OldReleaseTests
             await page.ExpectAsync("GET a -> $-1");
         });
 
-    [Fact]
-    public void On_a_slow_storage_the_old_release_does_not_count_as_quicker() =>
-        ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
-        {
-            site.AddInstance().IsOldRelease = true;
-            var proxy = await site.StartAsync();
-
-            site.Instances.ForEach(instance => instance.Storage.Delay = TimeSpan.FromMilliseconds(170));
-
-            await site.PassAsync(10);
-            Assert.Equal("serving serving", proxy.States);
-        });
-
     private static void Run(Func<ProxySite, SimulatedProxy, Task> test) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            (site.AddInstance().IsOldRelease, site.AddInstance().IsOldRelease) = (true, true);
+            (site.AddInstance().HasNoFences, site.AddInstance().HasNoFences) = (true, true);
             await test(site, await site.StartAsync());
         });
 }

@@ -67,13 +67,13 @@ public sealed class PasswordTests
         });
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, false)]
-    [InlineData(0, true)]
-    public void An_instance_without_the_password_gets_no_command_even_as_the_last(int open, bool areOldRelease) =>
+    [InlineData(0)]
+    [InlineData(1)]
+    public void An_instance_without_the_password_gets_no_command_even_as_the_last(int open) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
-            site.AddInstance().IsOldRelease = site.AddInstance().IsOldRelease = areOldRelease;
+            site.AddInstance();
+            site.AddInstance();
             var locked = site.Instances[1 - open];
             (locked.Options.Redis.Password, locked.Network.Delay) = ("secret", TimeSpan.FromMilliseconds(20));
             site.Instances.ForEach(instance => instance.Start());

@@ -28,7 +28,7 @@ internal sealed class SharedLog(RecordStore entries, string secret, byte[][] fin
     private long? _position;
 
     /// <summary>Appends a batch to the first log, and a copy to the other, in one commit.</summary>
-    /// <remarks>A copy ends with the fingerprint of the first log, whose followers skip it. Version 0.4 ignores those bytes.</remarks>
+    /// <remarks>A copy ends with the fingerprint of the first log, whose followers skip it.</remarks>
     public static async Task AppendAsync(
         RecordStore entries,
         SharedLog[] logs,

@@ -28,7 +28,7 @@ internal sealed record BatchReceipt(long Writer, long Batch, DateTimeOffset Writ
     /// <summary>No batch is in flight for longer.</summary>
     private const long LongestTimeoutMs = TimeSpan.MillisecondsPerHour;
 
-    /// <summary>Holdfast 0.3 removes every receipt that is older than this.</summary>
+    /// <summary>The sweeper may remove a receipt that is older than this.</summary>
     private const long KeptForMs = 2 * TimeSpan.MillisecondsPerHour;
 
     /// <summary>The highest writer that has a period.</summary>

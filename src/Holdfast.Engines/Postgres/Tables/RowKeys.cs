@@ -38,7 +38,7 @@ internal static class RowKeys
     /// <summary>The number of the advisory lock for a key.</summary>
     public static long LockOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(NameOf(key));
 
-    /// <summary>The number of the advisory lock for the database of a key. Up to 16, version 0.4 takes the same.</summary>
+    /// <summary>The number of the advisory lock for the database of a key.</summary>
     public static int DatabaseLockOf(byte[] key) => key[0] == DatabaseCode.High ? DatabaseCode.Read(key)!.Value + 1 : key[0];
 
     /// <summary>The key without its database.</summary>

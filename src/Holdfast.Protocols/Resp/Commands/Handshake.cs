@@ -83,8 +83,7 @@ public sealed record Handshake
     /// <summary>An option holds even if a later one is wrong. The error tells which one that was.</summary>
     private Handshake AfterHello(Arguments arguments, ReadOnlySpan<byte> reply)
     {
-        // The second text is that of 0.3.0.
-        var hasBadToken = reply.StartsWith("-WRONGPASS"u8) || reply.StartsWith("-ERR Holdfast has no password"u8);
+        var hasBadToken = reply.StartsWith("-WRONGPASS"u8);
         var hasBadName = reply.StartsWith("-ERR Client names"u8) || reply.StartsWith("-ERR the name"u8);
         var hasReadOptions =
             reply[0] != '-' || hasBadToken || hasBadName || reply.StartsWith("-ERR Syntax"u8) || reply.StartsWith("-NOAUTH"u8);

@@ -1,6 +1,6 @@
 namespace Holdfast.Protocols.Resp.Proxying;
 
-/// <summary>What an <see cref="AgeHeader"/> without commands carries in place of a deadline. Version 0.5 ignores it.</summary>
+/// <summary>What an <see cref="AgeHeader"/> without commands carries in place of a deadline.</summary>
 /// <remarks>From the lowest bit on: 8 bits of facts, 32 bits for the number, and 23 bits of milliseconds.</remarks>
 /// <param name="ReceiptNumber">Asks the attempt's commits to store a <see cref="Receipt"/> with this number; 0 asks for nothing.</param>
 /// <param name="Uncertainty">How much older than their age the commands may be, after a pause of the proxy.</param>

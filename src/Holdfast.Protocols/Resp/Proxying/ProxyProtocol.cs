@@ -33,7 +33,6 @@ public static class ProxyProtocol
 
     public static Arguments Reset { get; } = Arguments.Of("PROXY", "RESET");
 
-    /// <summary>It is no subcommand of PROXY, because 0.3.0 would report that to its operator for each connection.</summary>
     public static Arguments Hello(string link) => Arguments.Of("HELLO", "PROXY", link);
 
     public static bool IsHello(Arguments command) => command.Is(0, "HELLO"u8) && command.Is(1, "PROXY"u8);

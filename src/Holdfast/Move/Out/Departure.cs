@@ -7,8 +7,7 @@ namespace Holdfast.Move.Out;
 /// <summary>One attempt to move out, on one instance. Each failure is a <see cref="StoreFailedException"/>.</summary>
 /// <remarks>
 /// The fence lies in Holdfast's store, and looking for it costs each request a read. So <c>move finish</c> first arms all
-/// instances, and waits until each has confirmed that. An instance of version 0.4 never does. docs/internals/design/moves.md has
-/// the reasons.
+/// instances, and waits until each has confirmed that. docs/internals/design/moves.md has the reasons.
 /// </remarks>
 internal sealed class Departure : IAsyncDisposable
 {
@@ -262,7 +261,7 @@ internal sealed class Departure : IAsyncDisposable
             {
                 throw new StoreFailedException(
                     $"nothing was switched, because these instances do not follow the move: {string.Join(", ", unarmed)}. "
-                        + "Each must run, be later than version 0.4, and reach Redis. 'holdfast move status' there says more. A dead one is forgotten after ten minutes"
+                        + "Each must run, and reach Redis. 'holdfast move status' there says more. A dead one is forgotten after ten minutes"
                 );
             }
 

@@ -56,10 +56,10 @@ internal sealed class ProxySite : IDisposable
     /// <summary>The instances behind the name <c>store</c>; null while it cannot be resolved.</summary>
     public List<SimulatedInstance>? Name { get; set; }
 
-    /// <summary>Whether the instances report no receipts, as 0.5.0.</summary>
+    /// <summary>Whether the instances report no receipts, as on Cassandra.</summary>
     public bool HasNoReceipts { get; set; }
 
-    /// <summary>Whether the proxies give all bytes that have waited the time of the last one, as 0.5.0.</summary>
+    /// <summary>Whether the proxies give all bytes that have waited the time of the last one, which is a bug.</summary>
     public bool ProxiesMissPauses { get; set; }
 
     public TimeSpan Now => Scheduler.Now;

@@ -37,11 +37,14 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
     /// <summary>Instances with the same list see each other as peers; null for a storage that only one can open.</summary>
     public List<string>? Peers { get; set; }
 
-    /// <summary>Whether it knows nothing of proxies, as 0.3.0.</summary>
-    public bool IsOldRelease { get; set; }
+    /// <summary>The version that it reports in place of its own; null for none. It must have the same length.</summary>
+    public string? Version { get; set; }
 
-    /// <summary>Whether it reports no clock, and refuses the age of a write, as 0.4.0.</summary>
-    public bool TakesNoAges { get; set; }
+    /// <summary>Whether it takes a proxy for an ordinary client, as Redis and Holdfast 0.3 do.</summary>
+    public bool KnowsNoProxies { get; set; }
+
+    /// <summary>Whether it reports no fences, as while a move forwards its writes.</summary>
+    public bool HasNoFences { get; set; }
 
     /// <summary>False keeps its next process out of the list of peers, as when writes hang.</summary>
     public bool WritesItsRow { get; set; } = true;

@@ -85,14 +85,17 @@ internal sealed class SimulatedProxy : INetwork
         var instance = _site.Instances.Single(one => one.Address.Equals(address.EndPoint.Address));
         var (near, far) = SimulatedStream.Connect(instance.Network);
         (LastLink, Opened) = (near, Opened + 1);
-        if (instance.IsOldRelease)
+        if (instance.KnowsNoProxies)
         {
-            // The instance then refuses the greeting with the words of 0.3.0, and takes the link for a client.
             near.Rewrite = Replace("PROXY", "OTHER");
         }
-        else if (instance.TakesNoAges)
+        else if (instance.Version is { } version)
         {
-            (near.Rewrite, far.Rewrite) = (Replace("AGE", "XXX"), Replace("uptime", "xxxxxx"));
+            far.Rewrite = Replace($"\"{ReleaseInfo.Version}\"", $"\"{version}\"");
+        }
+        else if (instance.HasNoFences)
+        {
+            far.Rewrite = Replace("hasFences", "xxxxxxxxx");
         }
         else if (_site.HasNoReceipts)
         {

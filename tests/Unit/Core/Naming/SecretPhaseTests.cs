@@ -26,6 +26,7 @@ public sealed class SecretPhaseTests
     {
         string[] settings = [InstanceRow.SecretSetting, InstanceRow.PreviousSecretSetting];
         var digests = secrets.Split(' ').Select(secret => InstanceRow.Digest(Encoding.ASCII.GetBytes(secret)));
-        return new("id", "machine", "address", [], "1", default, settings.Zip(digests).ToDictionary());
+        var both = settings.Zip(digests).SelectMany(pair => new[] { pair, (pair.First + InstanceRow.AsText, pair.Second) });
+        return new("id", "machine", "address", [], "1", default, both.ToDictionary());
     }
 }

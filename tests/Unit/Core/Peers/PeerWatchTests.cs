@@ -100,25 +100,6 @@ public sealed class PeerWatchTests
         Assert.Equal(isRetired, Peer.Silent(row, first, 300_000, 300_000).IsRetired);
     }
 
-    [Theory]
-    [InlineData("pages", false, true)]
-    [InlineData("history", true, false)]
-    [InlineData(null, true, true)]
-    [InlineData(null, false, false)]
-    public async Task Only_a_row_without_formats_is_judged_by_its_settings(string? format, bool hasSetting, bool readsPages)
-    {
-        await using ScriptedStore store = new();
-        InstanceList list = new(store);
-        Dictionary<string, string> settings = new() { [hasSetting ? InstanceRow.PagesSetting : "other"] = "" };
-
-        await list.UpdateAsync(
-            _ => [Row("peer", 1) with { Formats = format is null ? null : [format], Settings = settings }],
-            default
-        );
-
-        Assert.Equal(readsPages, Assert.Single((await list.UpdateAsync(_ => null, default))!).ReadsPages);
-    }
-
     private static InstanceRow Row(string id, int port) =>
         new(id, id, $"127.0.0.1:{port}", [new($"http://127.0.0.1:{port}")], "0.4.0", default, new Dictionary<string, string>());
 

@@ -97,6 +97,21 @@ public sealed class StatusRuleTests
     }
 
     [Theory]
+    [InlineData("0.6.0+abc", "Serving", true)]
+    [InlineData("0.4.0", "Unreachable", true)]
+    [InlineData("0.6.0", "Gone", false)]
+    [InlineData("0.7.0+abc", "Serving", false)]
+    [InlineData("0.10.0-rc.1", "Serving", false)]
+    public void A_peer_older_than_0_7_is_reported_while_it_may_run(string version, string state, bool isReported)
+    {
+        Peer peer = new(s_row with { Version = version }, Enum.Parse<PeerState>(state));
+
+        var (health, summary, _) = StatusRule.Decide(PeerFindings.Of([new(s_row, PeerState.Serving), peer]), "");
+
+        Assert.Equal(isReported, health == StatusHealth.Degraded && summary.Contains("upgrade it to 0.7", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("down", 9, false)]
     [InlineData("down", 10, true)]
     [InlineData("silent", 10, true)]
