@@ -133,9 +133,6 @@ public abstract class Platform
         return Resolve(full) ?? full;
     }
 
-    /// <summary>The file that leads to a process's own terminal. Null if the system has none.</summary>
-    public virtual string? TerminalDevice => null;
-
     /// <summary>Whether the file of the running program was deleted or replaced. False if the system does not tell.</summary>
     public virtual bool IsProgramReplaced => false;
 

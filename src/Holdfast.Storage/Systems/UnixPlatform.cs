@@ -169,8 +169,6 @@ internal abstract partial class UnixPlatform : Platform
             : null;
     }
 
-    public override string TerminalDevice => "/dev/tty";
-
     public override string[] FindPaths(string folder, string pattern) =>
         FileGlob.Find(
             Path.Combine(

@@ -24,11 +24,7 @@ internal static partial class EndCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var keyPrefix = TextOption("--key-prefix", WhyCommand.KeyPrefixDescription);
-        RenamedOption prefix = new(
-            "--starting-with",
-            "Searches for all keys that begin with this. Needs listing.",
-            olderName: "--prefix"
-        );
+        var prefix = TextOption("--starting-with", "Searches for all keys that begin with this. Needs listing.");
         var containing = TextOption(
             "--containing",
             @"Searches for all strings and hashes that contain this. Write a byte as \xHH. Needs listing."
@@ -51,8 +47,7 @@ internal static partial class EndCommand
             key,
             keyPrefix,
             attribute,
-            prefix.Current,
-            prefix.Older,
+            prefix,
             containing,
             user.User,
             user.Site,
@@ -65,7 +60,7 @@ internal static partial class EndCommand
             EndRequest request = new(
                 parsed.GetValue(key),
                 parsed.GetValue(keyPrefix),
-                prefix.GetValue(parsed),
+                parsed.GetValue(prefix),
                 text,
                 parsed.GetValue(database),
                 parsed.GetValue(yes)
@@ -82,12 +77,12 @@ internal static partial class EndCommand
                     request = request with { Key = await WhyCommand.ReadKeyAsync(terminal, cancellation) };
                 }
 
-                if ((prefix.FindMistake(parsed) ?? request.FindMistake()) is { } mistake)
+                if (request.FindMistake() is { } mistake)
                 {
                     return terminal.Fail(mistake, ExitCode.Failure);
                 }
 
-                EndQuestion question = new(terminal, request, hasOlderPrefix: parsed.GetValue(prefix.Older) is not null);
+                EndQuestion question = new(terminal, request);
                 var found = question.MayBeAsked
                     ? await RunAsync(terminal, listener, request with { Ends = false }, cancellation)
                     : null;

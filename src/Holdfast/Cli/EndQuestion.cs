@@ -4,8 +4,7 @@ using Spectre.Console;
 namespace Holdfast.Cli;
 
 /// <summary>Lets the operator confirm the number before a search of <c>sessions end</c> ends many sessions.</summary>
-/// <param name="hasOlderPrefix">Whether the search has <c>--prefix</c>, which means the prefix of one cookie's key to <c>sessions why</c>.</param>
-internal sealed class EndQuestion(Terminal terminal, EndRequest request, bool hasOlderPrefix)
+internal sealed class EndQuestion(Terminal terminal, EndRequest request)
 {
     private const string NothingEnded = "no session was ended.";
 
@@ -16,10 +15,7 @@ internal sealed class EndQuestion(Terminal terminal, EndRequest request, bool ha
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Whether the command must count first. A script without a terminal is never asked.</summary>
-    public bool MayBeAsked => request is { IsSearch: true, Ends: true } && (terminal.CanAsk || MayHavePipedCookie);
-
-    /// <summary>Somebody who pipes a cookie into the command means one session, but a search ignores that cookie.</summary>
-    private bool MayHavePipedCookie => hasOlderPrefix && !request.ReadsValues && terminal.CanAskBesideInput;
+    public bool MayBeAsked => request is { IsSearch: true, Ends: true } && terminal.CanAsk;
 
     /// <summary>Returns null if the sessions may end.</summary>
     /// <param name="found">The result of the same search, which has only counted.</param>

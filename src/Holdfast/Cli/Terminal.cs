@@ -11,8 +11,6 @@ internal sealed class Terminal
     /// <summary>Lines are never wrapped, because users must be able to copy a URL or a path.</summary>
     private const int UnlimitedWidth = 10_000;
 
-    private readonly bool _isOnlyInputRedirected;
-
 #pragma warning disable RS0030 // the command line is where Console belongs; everything else is handed one of these
     public Terminal()
     {
@@ -22,7 +20,6 @@ internal sealed class Terminal
         Screen = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Out) });
         IsOutputWatched = !Console.IsOutputRedirected;
         CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected;
-        _isOnlyInputRedirected = Console.IsInputRedirected && !Console.IsErrorRedirected;
     }
 #pragma warning restore RS0030
 
@@ -42,16 +39,13 @@ internal sealed class Terminal
     /// <summary>Whether a person can see a question and type the answer.</summary>
     public bool CanAsk { get; }
 
-    /// <summary>Whether a person can answer <see cref="ConfirmAsync"/>, although a pipe or a file feeds standard input.</summary>
-    public bool CanAskBesideInput => _isOnlyInputRedirected && ControllingTerminal.ExistsBesideInput();
-
     /// <summary>Asks on standard error. Only the whole word "yes" agrees.</summary>
     /// <exception cref="OperationCanceledException">The user pressed Ctrl+C.</exception>
     public async Task<bool> ConfirmAsync(string question, CancellationToken cancellation)
     {
         Error.Write(new Text($"{question} Type yes to go on: "));
 #pragma warning disable RS0030 // the keyboard is the command line's too
-        var answer = await Task.Run(() => CanAsk ? Console.ReadLine() : ControllingTerminal.ReadLine(), cancellation).WaitAsync(cancellation);
+        var answer = await Task.Run(Console.ReadLine, cancellation).WaitAsync(cancellation);
 #pragma warning restore RS0030
         return string.Equals(answer?.Trim(), "yes", StringComparison.OrdinalIgnoreCase);
     }

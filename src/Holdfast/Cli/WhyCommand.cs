@@ -30,15 +30,14 @@ internal static class WhyCommand
                 + "out of the shell's history.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        RenamedOption prefix = new("--key-prefix", KeyPrefixDescription, olderName: "--prefix");
+        Option<string?> prefix = new("--key-prefix") { Description = KeyPrefixDescription, HelpName = "TEXT" };
         Option<bool> json = new("--json") { Description = "Prints the answer as JSON." };
         UserOptions user = new();
         var database = SessionsCommand.DatabaseOption();
         Command why = new(Name, "Says whether a session is live, or when and how it has ended.")
         {
             key,
-            prefix.Current,
-            prefix.Older,
+            prefix,
             user.User,
             user.Site,
             database,
@@ -46,14 +45,9 @@ internal static class WhyCommand
         };
         return AdminListener.Attach(terminal, why, changes: true, async (listener, parsed, cancellation) =>
         {
-            if (prefix.FindMistake(parsed) is { } twice)
-            {
-                return terminal.Fail(twice, ExitCode.Failure);
-            }
-
             var (id, site) = (parsed.GetValue(user.User), parsed.GetValue(user.Site));
             var text = parsed.GetValue(key) ?? ((id ?? site) is null ? await ReadKeyAsync(terminal, cancellation) : null);
-            WhyRequest request = new(text?.TrimStart('\uFEFF'), prefix.GetValue(parsed), parsed.GetValue(database))
+            WhyRequest request = new(text?.TrimStart('\uFEFF'), parsed.GetValue(prefix), parsed.GetValue(database))
             {
                 User = id,
                 Site = site,

@@ -83,7 +83,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         Assert.Contains("nothing matches", await EndAsync(store.Process, 1, search));
         Assert.Contains(
             "ended 1,150 sessions",
-            await EndAsync(store.Process, 0, "--prefix", "secret:", "--database", "0", "--yes")
+            await EndAsync(store.Process, 0, "--starting-with", "secret:", "--database", "0", "--yes")
         );
         Assert.Equal(":2\r\n", await store.AskAsync(3, "DBSIZE"));
         Assert.Contains(
@@ -227,7 +227,7 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
 
         await EndAsync(holdfast, 0, "secret-one", "--yes");
         Assert.Contains("Give both", await EndAsync(holdfast, 1, "--containing", "17", "--yes"));
-        await EndAsync(holdfast, 0, "--prefix", "secret:", "--containing", "17", "--database", "0", "--yes");
+        await EndAsync(holdfast, 0, "--starting-with", "secret:", "--containing", "17", "--database", "0", "--yes");
 
         foreach (var store in (Uri[])[holdfast.Redis!, old.Address])
         {
@@ -244,16 +244,16 @@ public sealed class EndCommandTests(SharedPostgres postgres) : IClassFixture<Sha
         {
             await using var client = await RedisSocket.ConnectAsync(unlisted.Redis!);
             await client.AskAsync("MSET", "sess:secret-1", "in", "secret-1", "other", "en", "a language");
-            Assert.Contains("needs listing", await EndAsync(unlisted, 1, "--prefix", "sess:", "--yes"));
+            Assert.Contains("needs listing", await EndAsync(unlisted, 1, "--starting-with", "sess:", "--yes"));
             Assert.Contains("fits 2 keys", await EndAsync(unlisted, 1, "sid=secret-1", "--yes"));
             Assert.Contains("no live session", await EndAsync(unlisted, 1, "sid=expired; lang=en", "--yes"));
             Assert.Contains("empty text", await EndAsync(unlisted, 1, "--containing", "", "--yes"));
-            Assert.Contains("--key-prefix", await EndAsync(unlisted, 1, "secret-1", "--prefix", "sess:", "--yes"));
+            Assert.Contains("--key-prefix", await EndAsync(unlisted, 1, "secret-1", "--starting-with", "sess:", "--yes"));
             Assert.Contains("--help", await EndAsync(unlisted, 1, "secret-1", "secret-2"));
         }
 
         await using var listed = await HoldfastProcess.StartAsync(data, environment: [redis, Listing]);
-        Assert.Contains("could not see 3 keys", await EndAsync(listed, 1, "--prefix", "sess:", "--yes"));
+        Assert.Contains("could not see 3 keys", await EndAsync(listed, 1, "--starting-with", "sess:", "--yes"));
     }
 
     [Fact]

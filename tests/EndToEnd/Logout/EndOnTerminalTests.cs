@@ -40,11 +40,11 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
     [Fact]
     public async Task A_terminal_confirms_the_number_before_a_prefix_ends_all_sessions()
     {
-        var refused = await AnswerAsync("--prefix app: --yes", "no\n", exitCode: 1);
+        var refused = await AnswerAsync("--starting-with app: --yes", "no\n", exitCode: 1);
         Assert.Matches("(?s)This ends 21 sessions.*--key-prefix.*no session was ended", refused);
         await AssertLeftAsync(21);
 
-        Assert.Contains("ended 21 sessions", await AnswerAsync("--prefix app: --yes", "yes\n", exitCode: 0));
+        Assert.Contains("ended 21 sessions", await AnswerAsync("--starting-with app: --yes", "yes\n", exitCode: 0));
         await AssertLeftAsync(0);
     }
 
@@ -63,21 +63,8 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
     [Trait(TestRun.Trait, TestRun.Long)]
     public async Task A_terminal_at_which_nobody_answers_ends_nothing_and_names_the_way_for_scripts()
     {
-        Assert.Contains("</dev/null", await AnswerAsync("--prefix app: --yes", typed: "", exitCode: 1));
+        Assert.Contains("</dev/null", await AnswerAsync("--starting-with app: --yes", typed: "", exitCode: 1));
         await AssertLeftAsync(21);
-    }
-
-    [Fact]
-    [Trait(TestRun.Trait, TestRun.Ci)]
-    public async Task A_cookie_on_standard_input_does_not_take_the_question_away()
-    {
-        var arguments = $"--prefix app: --yes <'{_folder.Write("cookie", "secret-1\n")}'";
-
-        Assert.Contains("--key-prefix", await AnswerAsync(arguments, "no\n", exitCode: 1));
-        await AssertLeftAsync(21);
-
-        await AnswerAsync(arguments, "yes\n", exitCode: 0);
-        await AssertLeftAsync(0);
     }
 
     [Theory]
@@ -86,7 +73,7 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
     [InlineData("--starting-with app:secret-21 --yes", 20)]
     [InlineData("secret-1 --key-prefix app: --yes", 20)]
     [InlineData("--starting-with app:", 21)]
-    [InlineData("--prefix app: --yes </dev/null", 0)]
+    [InlineData("--starting-with app: --yes </dev/null", 0)]
     public async Task Few_sessions_and_a_count_and_a_script_get_no_question(string arguments, int left)
     {
         using var terminal = Start(arguments);
@@ -99,18 +86,15 @@ public sealed class EndOnTerminalTests : IAsyncLifetime
 
     [Fact]
     [Trait(TestRun.Trait, TestRun.Ci)]
-    public async Task Each_meaning_has_one_name_and_the_released_name_still_works()
+    public async Task Each_meaning_has_one_name()
     {
         Assert.StartsWith("LIVE", await RunAsync(0, "why secret-1 --key-prefix app:"));
-        Assert.StartsWith("LIVE", await RunAsync(0, "why secret-1 --prefix app:"));
         Assert.Contains("add --key-prefix", await RunAsync(0, "why secret-99"));
-        Assert.Contains("only --key-prefix", await RunAsync(1, "why secret-1 --prefix app: --key-prefix other:"));
-        Assert.Contains("only --starting-with", await RunAsync(1, "end --prefix app: --starting-with other: --yes"));
         Assert.Contains("--key-prefix", await RunAsync(1, "end secret-1 --starting-with app: --yes"));
         await AssertLeftAsync(21);
 
         Assert.Equal("ended 11 sessions among 21 keys", await RunAsync(0, "end --starting-with app:secret-1 --yes"));
-        Assert.Equal("ended 10 sessions among 10 keys", await RunAsync(0, "end --prefix app: --yes"));
+        Assert.Equal("ended 10 sessions among 10 keys", await RunAsync(0, "end --starting-with app: --yes"));
     }
 
     private async Task<string> RunAsync(int exitCode, string arguments)

@@ -31,7 +31,7 @@ public sealed class EndUnderWayTests(SharedPostgres postgres) : IClassFixture<Sh
             """
         );
 
-        var (code, output) = await holdfast.RunAsync("sessions", "end", "--prefix", "sess:", "--yes");
+        var (code, output) = await holdfast.RunAsync("sessions", "end", "--starting-with", "sess:", "--yes");
 
         Assert.True(code == 0, output);
         Assert.Contains("so far: ended 1 session", output, StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class EndUnderWayTests(SharedPostgres postgres) : IClassFixture<Sh
         await SendToBothAsync(key => $"SET {key} {new string('v', 100)} EX 3600");
         await BrowseAsync(TimeSpan.FromMinutes(2));
 
-        Assert.Contains("ended 100 sessions", (await ended.RunAsync("sessions", "end", "--prefix", "sess:", "--yes")).Output);
+        Assert.Contains("ended 100 sessions", (await ended.RunAsync("sessions", "end", "--starting-with", "sess:", "--yes")).Output);
         await second.AskAsync(["DEL", .. keys]);
 
         await Eventually.TrueAsync(
