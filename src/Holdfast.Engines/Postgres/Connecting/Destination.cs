@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Npgsql;
 
 namespace Holdfast.Engines.Postgres.Connecting;
@@ -8,14 +7,6 @@ namespace Holdfast.Engines.Postgres.Connecting;
 public sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnectionStringBuilder settings)
 {
     private const int ConnectSeconds = 5;
-
-    /// <summary>Npgsql refuses these keywords from its version 11 on. They have no meaning without its pool, which is off.</summary>
-    private static readonly string[] s_retiredKeywords =
-    [
-        "Multiplexing",
-        "Write Coalescing Buffer Threshold Bytes",
-        "WriteCoalescingBufferThresholdBytes",
-    ];
 
     public IReadOnlyList<HostAddress> Hosts => hosts;
 
@@ -110,7 +101,7 @@ public sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnecti
     {
         try
         {
-            NpgsqlConnectionStringBuilder settings = new(DropRetiredKeywords(text));
+            NpgsqlConnectionStringBuilder settings = new(text);
             LibpqParameters.Complete(settings, defaults);
             return (settings.Host ?? throw new FormatException("it has no Host"), settings);
         }
@@ -119,16 +110,5 @@ public sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnecti
             // Npgsql's message can quote the text.
             throw new FormatException("it is neither a URL that starts with postgres:// nor a valid connection string of Npgsql");
         }
-    }
-
-    private static string DropRetiredKeywords(string text)
-    {
-        DbConnectionStringBuilder pairs = new() { ConnectionString = text };
-        foreach (string keyword in s_retiredKeywords)
-        {
-            pairs.Remove(keyword);
-        }
-
-        return pairs.ConnectionString;
     }
 }

@@ -14,7 +14,7 @@ public sealed class DestinationTests
     [InlineData("postgres://u@%2Frun%2Fpostgresql/d", "u@/run/postgresql:5432/d")]
     [InlineData("postgres://u%40x@/my%20db?target_session_attrs=read-write", "u@x@localhost:5432/my db")]
     [InlineData("Host=db1,db2:7;Port=6;Username=u;Database=d;Password=secret", "u@db1:6,db2:7/d")]
-    [InlineData("Host=db;Username=u;multiplexing=true;Write Coalescing Buffer Threshold Bytes=9;Database='a;b'", "u@db:5432/a;b")]
+    [InlineData("Host=db;Username=u;Database='a;b'", "u@db:5432/a;b")]
     public void Both_forms_name_their_hosts_and_never_show_the_password(string text, string shown) =>
         Assert.Equal(shown, Destination.Parse(text).ToString());
 
