@@ -62,14 +62,6 @@ public sealed class AccessControl
             return problem;
         }
 
-        // A start takes a file of comments as a password, as 0.4.0 did. At a reload, the operator has removed the last password.
-        if (next.PasswordPath is not null && !PasswordFile.HasLines(next.Password) && !passwords.Has(next.Password))
-        {
-            const string Problem = "the file has only comments or blank lines: add a password";
-            logger.PasswordNotReloaded(Problem);
-            return Problem;
-        }
-
         if (passwords.Change(next.Password, next.PasswordPath is not null))
         {
             logger.PasswordChanged();

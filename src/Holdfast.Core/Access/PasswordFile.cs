@@ -10,25 +10,17 @@ public static class PasswordFile
     private const int MaxLines = 1024;
     private const int ShortLength = 9;
 
-    /// <summary>The lines that are passwords. Spaces belong to a password, but a blank line or a comment is none unless the file has nothing else.</summary>
-    public static List<(int Number, string Text)> LinesOf(string text) => HasLines(text) ? [.. FindLines(text)] : [(1, text)];
-
-    /// <summary>Whether the text has more than comments and blank lines.</summary>
-    public static bool HasLines(string text) => FindLines(text).Any();
-
-    /// <summary>
-    /// The first two lines as one text, then the first three, and so on. For 0.4.0 the whole file was one password. That password stays
-    /// valid, also when the operator appends the next one.
-    /// </summary>
-    public static IEnumerable<(int LastLine, string Text)> JoinedLinesOf(string text)
+    /// <summary>The lines that are passwords. Spaces belong to a password, but a blank line or a comment is none.</summary>
+    public static List<(int Number, string Text)> LinesOf(string text)
     {
-        var lines = text.Split('\n');
-        var first = LinesOf(text)[0];
-        return Enumerable
-            .Range(2, lines.Length - 1)
-            .Select(count => (LastLine: count, Text: string.Join('\n', lines[..count]).TrimEnd('\r', '\n')))
-            .TakeWhile(joined => joined.Text.Length <= MaxPasswordBytes)
-            .Where(joined => joined.LastLine >= first.Number && joined.Text.Length >= first.Text.Length); // never only comments
+        var lines = Array.ConvertAll(text.Split('\n'), line => line.TrimEnd('\r'));
+        return
+        [
+            .. from line in lines.Index()
+            where !string.IsNullOrWhiteSpace(line.Item) && !IsComment(line.Item)
+            where line.Index == 0 || !IsWrappedEnd(line.Item, lines[line.Index - 1])
+            select (line.Index + 1, line.Item),
+        ];
     }
 
     /// <summary>Returns null if the text is valid.</summary>
@@ -36,6 +28,7 @@ public static class PasswordFile
     public static string? FindError(string text, Func<string, string?> check) =>
         text.AsSpan().Count('\n') >= MaxLines
             ? $"expected at most {MaxLines} lines, with one password on each"
+            : LinesOf(text) is [] ? "expected a password, but the file is empty or has only comments"
             : LinesOf(text)
                 .Select(line => check(line.Text) is { } error ? $"{error} (line {line.Number})" : null)
                 .FirstOrDefault(error => error is not null);
@@ -49,7 +42,6 @@ public static class PasswordFile
         return from line in lines
             let warning = line.Text switch
             {
-                _ when IsComment(line.Text) => "looks like a comment, and is a password only while the file has no other line",
                 _ when lines.Count > 1 && line.Text.TrimStart()[0] == '#' => $"looks like a comment, {IsPassword}",
                 [.., var last] when char.IsWhiteSpace(last) => $"ends with a space or a tab, {IsPart}",
                 [var first, ..] when char.IsWhiteSpace(first) => $"begins with a space or a tab, {IsPart}",
@@ -63,15 +55,6 @@ public static class PasswordFile
     }
 
     public static bool HasValidLength(string password) => Encoding.UTF8.GetByteCount(password) is > 0 and <= MaxPasswordBytes;
-
-    private static IEnumerable<(int Number, string Text)> FindLines(string text)
-    {
-        var lines = Array.ConvertAll(text.Split('\n'), line => line.TrimEnd('\r'));
-        return from line in lines.Index()
-            where !string.IsNullOrWhiteSpace(line.Item) && !IsComment(line.Item)
-            where line.Index == 0 || !IsWrappedEnd(line.Item, lines[line.Index - 1])
-            select (line.Index + 1, line.Item);
-    }
 
     /// <summary>openssl and base64 wrap a long password. Its last line can have a single byte, and must not log in alone.</summary>
     private static bool IsWrappedEnd(string line, string before) => line.Length == 4 && before.Length is 64 or 76;

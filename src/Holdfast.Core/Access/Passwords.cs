@@ -30,8 +30,6 @@ public sealed class Passwords
     /// <summary>Whether <see cref="LogIn"/> has returned this credential. It outlasts its password, as a login on Redis does.</summary>
     public static bool HasIssued(string? credential) => credential?.StartsWith(Marker, StringComparison.Ordinal) is true;
 
-    public bool Has(string password) => _byHash.ContainsKey(AccessList.CredentialOf(Encoding.UTF8.GetBytes(password)));
-
     /// <summary>Sets the passwords. One that moves to another line keeps its last use.</summary>
     /// <param name="isFile">Whether the text is that of a <see cref="PasswordFile"/>.</param>
     /// <returns>Whether there were other passwords before.</returns>
@@ -41,27 +39,16 @@ public sealed class Passwords
         OrderedDictionary<string, Entry> next = new(new ConstantTimeComparer());
         foreach (var (number, line) in isFile ? PasswordFile.LinesOf(text) : [(1, text)])
         {
-            Add(line, isFile ? $"password line {number}" : "password", isLine: true);
-        }
-
-        foreach (var (lastLine, joined) in isFile ? PasswordFile.JoinedLinesOf(text) : [])
-        {
-            Add(joined, $"password lines 1 to {lastLine} as one", isLine: false);
-        }
-
-        _byHash = next;
-        return !before.Keys.SequenceEqual(next.Keys);
-
-        void Add(string password, string name, bool isLine)
-        {
-            var hash = AccessList.CredentialOf(Encoding.UTF8.GetBytes(password));
-            if (
-                !next.TryAdd(hash, new(Marker + hash, name, isLine, before.GetValueOrDefault(hash)?.Last ?? new(_time))) && isLine
-            )
+            var hash = AccessList.CredentialOf(Encoding.UTF8.GetBytes(line));
+            var name = isFile ? $"password line {number}" : "password";
+            if (!next.TryAdd(hash, new(Marker + hash, name, before.GetValueOrDefault(hash)?.Last ?? new(_time))))
             {
                 next[hash] = next[hash] with { Name = $"{next[hash].Name} = {name}" }; // the operator must remove both
             }
         }
+
+        _byHash = next;
+        return !before.Keys.SequenceEqual(next.Keys);
     }
 
     /// <summary>Returns the credential of the client, or null for a wrong password.</summary>
@@ -81,15 +68,11 @@ public sealed class Passwords
         foreach (var entry in _byHash.Values)
         {
             counts.Remove(entry.Credential, out var count);
-            var usage = entry.Last.ToUsage(entry.Name, count);
-            if (entry.IsLine || usage.LastUsed is not null)
-            {
-                all.Add(usage);
-            }
+            all.Add(entry.Last.ToUsage(entry.Name, count));
         }
 
         return counts.Count == 0 ? all : [.. all, new("removed passwords", counts.Values.Sum(), null, null)];
     }
 
-    private sealed record Entry(string Credential, string Name, bool IsLine, LastUse Last);
+    private sealed record Entry(string Credential, string Name, LastUse Last);
 }

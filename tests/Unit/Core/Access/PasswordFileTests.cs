@@ -20,18 +20,15 @@ public sealed class PasswordFileTests : IDisposable
     [InlineData("one", "one", "one\n")]
     [InlineData("one\r\n\r\n", "one", "one\r")]
     [InlineData(" one \n", " one ", "one")]
-    [InlineData(" \n", " ", "  ")]
-    [InlineData("# one\n", "# one", "one")]
     [InlineData("####\n## prod\none", "one", "####|## prod")]
     [InlineData("Ab3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3dAb3d\nQw==\nnext", "next", "Qw==")]
     [InlineData("one\rtwo", "one\rtwo", "one")]
-    [InlineData("\none", "one|\none", "\n")]
+    [InlineData("\none", "one", "\n|\none")]
     [InlineData("one\r\ntwö\r\n", "one|twö", "one\r")]
     [InlineData("one\n\n \n#two\n", "one|#two", " ")]
-    [InlineData("one\ntwo\nnext\n", "one\ntwo|next", "two\nnext")]
+    [InlineData("one\ntwo\nnext\n", "one|two|next", "one\ntwo|two\nnext|one\ntwo\nnext")]
     [InlineData("# a\n# b\none\n#\n", "one", "# a|# b|# a\n# b|#")]
-    [InlineData("# a\n# b\n# c", "# a\n# b\n# c", "# a|# a\n# b")]
-    public void Each_line_is_a_password_and_so_is_what_the_file_meant_in_0_4(string text, string right, string wrong)
+    public void Each_line_is_a_password(string text, string right, string wrong)
     {
         foreach (
             var encoding in (Encoding[])[new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode]
@@ -43,9 +40,7 @@ public sealed class PasswordFileTests : IDisposable
                 _time
             )!;
 
-            Assert.All(right.Split('|').Append(text.TrimEnd('\r', '\n')), password =>
-                Assert.True(access.Accepts(HashOf(password), null))
-            );
+            Assert.All(right.Split('|'), password => Assert.True(access.Accepts(HashOf(password), null)));
             Assert.All(wrong.Split('|').Append(""), password => Assert.False(access.Accepts(HashOf(password), null)));
         }
     }
@@ -54,18 +49,18 @@ public sealed class PasswordFileTests : IDisposable
     public void Removing_the_last_password_does_not_make_a_comment_one()
     {
         var access = AccessControl.Create(Load("# site\nold").Options.Access, _time)!;
+        var next = Load("# site\n");
 
-        Assert.NotNull(AccessControl.ReloadPassword(access, Load("# site\n").Options.Access, [], NullLogger.Instance));
+        Assert.NotNull(AccessControl.ReloadPassword(access, next.Options.Access, next.Errors, NullLogger.Instance));
         Assert.Equal((true, false), (access.Accepts(HashOf("old"), null), access.Accepts(HashOf("# site"), null)));
     }
 
-    [Fact]
-    public void An_unchanged_password_that_looks_like_a_comment_is_reloaded()
-    {
-        var options = Load("# one").Options.Access;
-
-        Assert.Null(AccessControl.ReloadPassword(AccessControl.Create(options, _time), options, [], NullLogger.Instance));
-    }
+    [Theory]
+    [InlineData(" \n")]
+    [InlineData("# one")]
+    [InlineData("# a\n# b\n")]
+    public void A_file_without_a_password_is_refused(string text) =>
+        Assert.Contains("has only comments", Assert.Single(Load(text).Errors), StringComparison.Ordinal);
 
     [Fact]
     public void The_path_of_a_file_as_the_password_gets_a_warning()
@@ -102,7 +97,6 @@ public sealed class PasswordFileTests : IDisposable
     [InlineData("MARKER-one\nMARKER-two\n", "^$")]
     [InlineData("MARKER-one\nMARKER-two \n", "line 2 ends with a space")]
     [InlineData("MARKER-one\n#MARKER-two", "line 2 looks like a comment")]
-    [InlineData("# MARKER", "line 1 looks like a comment")]
     [InlineData("MARKER-one\nAb3dQQ==", "line 2 is easy to guess")]
     [InlineData("MARKER-one\nQQ==", "line 2 is easy to guess")]
     [InlineData("MARKER-one\rMARKER-two", "line 1 has an invisible")]
