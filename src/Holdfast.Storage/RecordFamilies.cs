@@ -116,9 +116,6 @@ public static class RecordFamilies
     /// <summary>How much of the journal RocksDB has.</summary>
     public static RecordFamily MergeMark { get; } = Add("journal", "MergeMark", "for ever", Readable, KeptByEngine);
 
-    /// <summary>The store has never given <c>default_ttl</c> to the writes of Redis clients.</summary>
-    public static RecordFamily NewStore { get; } = Add("endless-by-default", "OwnEntries", "for ever", Readable, KeptByEngine);
-
     /// <summary>Returns null for the key of a client.</summary>
     public static RecordFamily? Of(SessionKey key) => s_all.Find(family => family.Contains(key));
 

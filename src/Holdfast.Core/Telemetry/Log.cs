@@ -88,8 +88,8 @@ public static partial class Log
     [LoggerMessage(RefusedId, LogLevel.Warning, "Refused a request from {Client} (the application may hide this error): {Cause}. {Remedy}")]
     public static partial void Refused(this ILogger logger, string client, string cause, string remedy);
 
-    [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a TTL. It expires after {Seconds} s, because {Reason}. With redis.default_ttl: 0 it would stay, as on Redis")]
-    public static partial void DefaultLifeGiven(this ILogger logger, int seconds, string reason);
+    [LoggerMessage(1141, LogLevel.Information, "A Redis client wrote a string without a TTL. It expires after {Seconds} s, because redis.default_ttl or default_ttl is set. With redis.default_ttl: 0 it would stay, as on Redis")]
+    public static partial void DefaultLifeGiven(this ILogger logger, int seconds);
 
     [LoggerMessage(1142, LogLevel.Warning, "A list of keys leaves out entries that were written without listing.key_file, or with another file. Each is listed from its next read or write on")]
     public static partial void KeysUnlisted(this ILogger logger);

@@ -55,7 +55,7 @@ public sealed class SessionService
         Refusals = new(meters, time, logger);
         Writers = new(time);
         Prefixes = PrefixMetrics.Register(meters, new([.. options.SessionKeys.OwnPrefixes], time));
-        DefaultLife = new(options.Redis.DefaultTtl, options.Service.DefaultTtl, store, logger);
+        DefaultLife = new(options.Redis.DefaultTtl, logger);
         UnlistedWarning = new(time);
         Keyspace = store.Capabilities.Listing is { } listing
             ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }

@@ -59,10 +59,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     public FormatFile Format { get; } = new(path);
 
-    /// <inheritdoc cref="OwnEntries.MarkAsNew"/>
-    public bool IsMarkedAsNew { get; private set; }
-
-    /// <inheritdoc cref="Storage.StoreState.RepairedCollections"/>
+    /// <inheritdoc cref="Sessions.StoreState.RepairedCollections"/>
     public HashSet<long>? RepairedCollections { get; private set; }
 
     /// <summary>The bytes of its <see cref="OwnSecret"/>; empty without one.</summary>
@@ -272,7 +269,6 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     {
         try
         {
-            IsMarkedAsNew = OwnEntries.IsMarkedAsNew(database);
             OwnEntries.ReadOwners(database, (collection, owner) =>
             {
                 if (owner.NeedsCheck)

@@ -32,11 +32,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         TombstoneEndMs = 0;
         return Prepare(
             RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true, bound: folder.Bound),
-            database =>
-            {
-                OwnEntries.MarkAsNew(database);
-                Journal.Restart(database);
-            }
+            Journal.Restart
         );
     }
 

@@ -71,7 +71,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
 
         bool sync = options.Durability == Durability.Sync;
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids, tally);
-        Traits = new() { KeepsDefaultTtl = !folder.IsMarkedAsNew, KeepsExpired = true };
+        Traits = new() { KeepsExpired = true };
         State = new()
         {
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file

@@ -75,11 +75,7 @@ internal static class ConfigurationRules
         "base_uri" => "/v1/ works too",
         "limits.max_value_bytes" => $"Redis clients: {options.Redis.MaxValueBytes / 1024 / 1024}MiB",
         "limits.max_ttl" => "Redis clients: any TTL",
-        "default_ttl" when options.Redis.DefaultTtl is null => options.Storage.Engine switch
-        {
-            StorageEngine.Embedded => "Redis clients: no expiry, unless version 0.2 or older made the store",
-            _ => "Redis clients: no expiry",
-        },
+        "default_ttl" when options.Redis.DefaultTtl is null => "Redis clients: no expiry",
         _ => null,
     };
 

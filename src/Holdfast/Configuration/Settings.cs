@@ -187,7 +187,7 @@ internal static class Settings
             o => ref o.Redis.SentinelAnnounce,
             "The address to which the Sentinel port directs clients. Set it if `redis.listen_port` is behind NAT, or if TLS needs a host name. By default, it is the address that the client connected to."),
         Create("redis.default_ttl", OptionalSeconds("never expires"), o => ref o.Redis.DefaultTtl,
-            "The [TTL](../connect/redis.md#expiry) of a string that a Redis client writes without one. If you set neither this nor `default_ttl`, the string never expires, except in [stores from Holdfast 0.2](../../CHANGELOG.md#upgrade-from-02)."),
+            "The [TTL](../connect/redis.md#expiry) of a string that a Redis client writes without one. If you set neither this nor `default_ttl`, the string never expires."),
         Create("redis.storage_wait", Duration(TimeSpan.Zero, TimeSpan.FromMinutes(3)), o => ref o.Redis.StorageWait,
             "How long a Redis command [waits](../connect/redis.md#while-the-storage-is-away) for unavailable storage before it fails. With `0s`, Holdfast tries once, for as long as the storage's own timeout allows, such as `postgres.timeout`."),
         Create("redis.databases", Integer(Databases.Count, Databases.MaxCount), o => ref o.Redis.DatabaseCount,

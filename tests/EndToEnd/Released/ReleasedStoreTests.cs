@@ -87,25 +87,19 @@ public sealed class ReleasedStoreTests : IDisposable
     [InlineData("format-2-data")]
     [InlineData("format-2-backup")]
     [Trait(TestRun.Trait, TestRun.Long)]
-    public async Task A_write_without_a_time_keeps_its_life_and_the_log_names_the_new_format(string store)
+    public async Task A_write_without_a_time_never_expires_and_the_log_names_the_new_format(string store)
     {
         await InstallAsync(store);
         await using HoldfastProcess server = await StartAsync();
         await using RedisSocket redis = await RedisSocket.ConnectAsync(server.Redis!);
 
         await redis.AskAsync("SET", "text", "v");
-        await redis.AskAsync("HMSET", "fields", "absexp", "-1", "sldexp", "-1", "data", "v");
-        Assert.InRange(NumberIn(await redis.AskAsync("TTL", "text")), 80_000, 86_400);
-        Assert.InRange(NumberIn(await redis.AskAsync("TTL", "fields")), 80_000, 86_400);
-
-        await redis.AskAsync("RPUSH", "key-ring", "v");
-        Assert.Equal(":-1\r\n", await redis.AskAsync("TTL", "key-ring"));
+        Assert.Equal(":-1\r\n", await redis.AskAsync("TTL", "text"));
         Assert.EndsWith("format 5\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
         await Eventually.TrueAsync(
             () => server.Output.Contains("has format 5", StringComparison.Ordinal),
             "the new format in the log"
         );
-        Assert.Equal(1, Regex.Count(server.Output, "without a TTL. It expires after 86400 s"));
     }
 
     [Fact]

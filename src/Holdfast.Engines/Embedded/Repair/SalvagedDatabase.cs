@@ -14,7 +14,6 @@ internal sealed class SalvagedDatabase : IDisposable
     /// <summary>Null if RocksDB cannot open the files, or would miss some of their writes.</summary>
     private RocksDatabase? _rocks;
     private long _markSequence = -1;
-    private bool _isMarkedAsNew;
 
     /// <param name="surelyMerged">The last generation that the journal expects here. Null for a format without the journal.</param>
     public SalvagedDatabase(string folder, long? surelyMerged, CancellationToken cancellationToken)
@@ -55,16 +54,6 @@ internal sealed class SalvagedDatabase : IDisposable
         else if (isBehind && Findings.Count == 0)
         {
             Add(new(manifest.Path, "it has lost its last records"));
-        }
-
-        if (HasLoss && !_isMarkedAsNew)
-        {
-            Add(
-                new(
-                    folder,
-                    "it may have lost the mark that keys without a TTL never expire: to keep that, set redis.default_ttl to 0"
-                )
-            );
         }
 
         if (surelyMerged is null)
@@ -223,7 +212,6 @@ internal sealed class SalvagedDatabase : IDisposable
     /// <param name="made">The time of its file. The nonce of an earlier release can look like a TTL, and so give a later time.</param>
     private void Note(Row row, DateTimeOffset made)
     {
-        _isMarkedAsNew |= row.Key.Span.SequenceEqual(OwnEntries.NewMarkKey.Span);
         if (row.Kind != RowKind.Put)
         {
             return;

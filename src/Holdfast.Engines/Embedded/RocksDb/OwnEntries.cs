@@ -8,35 +8,13 @@ namespace Holdfast.Engines.Embedded.RocksDb;
 /// <remarks>They are written before the journal begins, and reach the disk with its first merge.</remarks>
 internal static class OwnEntries
 {
-    /// <summary>The stored key of <see cref="MarkAsNew"/>.</summary>
-    public static ReadOnlyMemory<byte> NewMarkKey { get; } =
-        new EntryKey(EndlessByDefault, new byte[EntryKey.DigestBytes]).Stored.ToArray();
-
     /// <summary>The stored key of the entry that says how much of the journal the database has.</summary>
     public static ReadOnlyMemory<byte> MergeMarkKey { get; } =
         new EntryKey(MergeMarkId, new byte[EntryKey.DigestBytes]).Stored.ToArray();
 
     public static ReadOnlySpan<byte> MergeMarkId => RecordFamilies.MergeMark.Prefix;
 
-    private static ReadOnlySpan<byte> EndlessByDefault => RecordFamilies.NewStore.Prefix;
-
     private static ReadOnlySpan<byte> LastBackup => RecordFamilies.LastBackup.Prefix;
-
-    /// <summary>Marks a new store, which has never given <c>default_ttl</c> to the writes of Redis clients.</summary>
-    /// <exception cref="RocksDbException">The database cannot be written.</exception>
-    public static void MarkAsNew(RocksDatabase database)
-    {
-        using WriteBatch batch = new();
-        batch.Put(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]), default, default);
-        database.Write(batch);
-    }
-
-    /// <exception cref="RocksDbException">The database cannot be read.</exception>
-    public static bool IsMarkedAsNew(RocksDatabase database)
-    {
-        using PinnedEntry mark = database.Get(new EntryKey(EndlessByDefault, stackalloc byte[EntryKey.DigestBytes]));
-        return !mark.Bytes.IsEmpty;
-    }
 
     /// <summary>The records of all paged collections, without the changes in the journal.</summary>
     /// <exception cref="RocksDbException">The database cannot be read.</exception>

@@ -85,7 +85,7 @@ public sealed class KeyListingTests : IDisposable
         await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
         Assert.EndsWith($"{format}\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
         await using var copy = restored.Open();
-        Assert.Equal(("v", false), (await copy.Text(Key("b", database)), copy.Traits.KeepsDefaultTtl));
+        Assert.Equal("v", await copy.Text(Key("b", database)));
 
         async Task<string> BackUpAsync(string name)
         {

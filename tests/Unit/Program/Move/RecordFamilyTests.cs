@@ -24,7 +24,7 @@ public sealed class RecordFamilyTests
     public void The_released_families_keep_their_keys()
     {
         const string Released =
-            "backup canary/ ended/ endless-by-default fence/ history/ instances journal lease/ leaving/ left/ logout/ "
+            "backup canary/ ended/ fence/ history/ instances journal lease/ leaving/ left/ logout/ "
             + "messages/ move moved/ orphan/ owner/ page/ probe sentinel/ stop/ storage truncated upload/";
 
         Assert.Empty(

@@ -16,7 +16,7 @@ public sealed class LivesAndLimitsTests
     [InlineData("default_ttl: 86400", 86400, 86400)]
     [InlineData("{default_ttl: 500, redis.default_ttl: 0}", -1, 500)]
     [InlineData("{default_ttl: 500, redis.default_ttl: 70}", 70, 500)]
-    public async Task On_a_new_store_only_a_setting_gives_a_life_to_a_write_without_a_time(string yaml, int life, int overHttp)
+    public async Task Only_a_setting_gives_a_life_to_a_write_without_a_time(string yaml, int life, int overHttp)
     {
         await using var server = await StartAsync(yaml);
         await using var client = await server.ConnectAsync();

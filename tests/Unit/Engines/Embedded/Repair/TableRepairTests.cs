@@ -178,15 +178,6 @@ public sealed class TableRepairTests : IDisposable
     }
 
     [Fact]
-    public async Task The_loss_of_the_mark_of_a_new_store_names_the_setting_that_replaces_it()
-    {
-        await FillAsync();
-        Spoil(Tables[0], 20);
-
-        Assert.Contains("redis.default_ttl", _folder.Repair()[^1].What);
-    }
-
-    [Fact]
     public async Task After_any_damage_every_read_works_and_each_loss_was_announced()
     {
         await FillAsync();
@@ -241,7 +232,6 @@ public sealed class TableRepairTests : IDisposable
             (null, "v", "v"),
             (await store.Text(Key("flushed", 1)), await store.Text(Key("later", 1)), await store.Get("recent"))
         );
-        Assert.False(store.Traits.KeepsDefaultTtl);
         return wrong.Count;
     }
 }
