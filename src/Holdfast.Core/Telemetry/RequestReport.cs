@@ -7,17 +7,17 @@ namespace Holdfast.Telemetry;
 /// <param name="Seconds">How long the process has counted.</param>
 public sealed record RequestReport(double Seconds, IReadOnlyList<RequestCount> Requests)
 {
-    /// <summary>They cover only the last minute. A server of an older version sends none.</summary>
-    public WriterReport? Writers { get; init; }
+    /// <summary>They cover only the last minute.</summary>
+    public required WriterReport Writers { get; init; }
 
     /// <inheritdoc cref="Writers"/>
-    public PrefixReport? Prefixes { get; init; }
+    public required PrefixReport Prefixes { get; init; }
 
     /// <summary>The Redis commands by name. <see cref="Requests"/> has them too, as the HTTP requests that would do the same.</summary>
-    public IReadOnlyList<CommandCount>? Commands { get; init; }
+    public required IReadOnlyList<CommandCount> Commands { get; init; }
 
     /// <summary>Only the requests of HTTP clients.</summary>
-    public IReadOnlyList<RequestCount>? HttpRequests { get; init; }
+    public required IReadOnlyList<RequestCount> HttpRequests { get; init; }
 }
 
 public sealed record RequestCount(string Method, int Status, long Count);

@@ -17,15 +17,12 @@ internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix
     /// <summary>The <see cref="EndStep.Next"/> of the previous step.</summary>
     public SearchPosition? From { get; init; }
 
-    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key. An older instance knows neither field.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key.</summary>
     public string? User { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Site { get; init; }
 
-    /// <summary><c>NAME=VALUE</c>. An older instance does not know this field.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    /// <summary><c>NAME=VALUE</c>.</summary>
     public string? Attribute { get; init; }
 
     [JsonIgnore]

@@ -56,35 +56,32 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     public IReadOnlyList<HostView> Hosts { get; init; } = [];
 
-    /// <summary>All instances that share the storage, this one first. The embedded store and a server of an older version send none.</summary>
-    public IReadOnlyList<PeerView> Instances { get; init => field = value ?? []; } = [];
+    /// <summary>All instances that share the storage, this one first. Empty on the embedded store.</summary>
+    public IReadOnlyList<PeerView> Instances { get; init; } = [];
 
     public EmbeddedView? Embedded { get; init; }
 
-    /// <summary>A server of an older version sends none.</summary>
     public SessionCount? Sessions { get; init; }
 
     /// <summary>Null without listing, and until the keys are counted.</summary>
     public ListingReport? Listing { get; init; }
 
-    /// <summary>A server of an older version sends none.</summary>
     public UserReport? Users { get; init; }
 
-    /// <summary>The lines of <c>redis.password_file</c>. A server of an older version sends none.</summary>
-    public IReadOnlyList<Usage> Passwords { get; init => field = value ?? []; } = [];
+    /// <summary>The lines of <c>redis.password_file</c>.</summary>
+    public IReadOnlyList<Usage> Passwords { get; init; } = [];
 
-    /// <summary>Each plain port with the TLS port beside it. A server of an older version sends none.</summary>
-    public IReadOnlyList<Usage> Ports { get; init => field = value ?? []; } = [];
+    /// <summary>Each plain port with the TLS port beside it.</summary>
+    public IReadOnlyList<Usage> Ports { get; init; } = [];
 
     /// <summary>Null without a move.</summary>
     public MoveView? Move { get; init; }
 
     /// <summary>All findings except that of the summary, the worst first.</summary>
-    /// <remarks>A server of an older version sends none.</remarks>
-    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>What this instance has refused lately, the latest first. A server of an older version sends none.</summary>
-    public IReadOnlyList<RefusalView> Refusals { get; init => field = value ?? []; } = [];
+    /// <summary>What this instance has refused lately, the latest first.</summary>
+    public IReadOnlyList<RefusalView> Refusals { get; init; } = [];
 }
 
 /// <param name="Address">Where it serves sessions.</param>
@@ -92,11 +89,11 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 /// <param name="Depooled">The reason of an operator who took it out of use; null otherwise.</param>
 internal sealed record InstanceView(string Address, string Version, DateTimeOffset Started, bool IsInUse, Depooled? Depooled)
 {
-    /// <summary>The name of its machine. A server of an older version sends none.</summary>
-    public string? Machine { get; init; }
+    /// <summary>The name of its machine.</summary>
+    public string Machine { get; init; } = "";
 
-    /// <summary>All addresses at which it serves sessions, that of HTTP first. A server of an older version sends none.</summary>
-    public IReadOnlyList<string>? Listeners { get; init; }
+    /// <summary>All addresses at which it serves sessions, that of HTTP first.</summary>
+    public IReadOnlyList<string> Listeners { get; init; } = [];
 
     /// <summary>Why it has taken itself out of the pool; null while it has not.</summary>
     public string? LeftPool { get; init; }

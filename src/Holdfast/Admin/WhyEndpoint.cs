@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json.Serialization;
 using Holdfast.Frameworks;
 using Holdfast.Operations;
 using Holdfast.Protocols.Http;
@@ -98,11 +97,9 @@ internal sealed record WhyRequest(string? Key, string? Prefix, int? Database)
 {
     public const int MaxLength = 8_192;
 
-    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key. An older instance knows neither field.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key.</summary>
     public string? User { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Site { get; init; }
 
     public string? FindMistake(int databaseCount = Databases.MaxCount) =>

@@ -83,12 +83,6 @@ internal static class BackupCommands
     /// <summary>Returns only if the answer says that the backup is complete.</summary>
     internal static async Task<string?> ReadAnswerAsync(HttpContent answer, Action<CopyProgress> report, CancellationToken cancellation)
     {
-        if (answer.Headers.ContentType?.MediaType != BackupLine.MediaType)
-        {
-            _ = await answer.ReadFromJsonAsync(AdminJson.Default.BackupRequest, cancellation); // an older server sends no progress
-            return null;
-        }
-
         using StreamReader lines = new(await answer.ReadAsStreamAsync(cancellation));
         while (await lines.ReadLineAsync(cancellation) is { } text)
         {

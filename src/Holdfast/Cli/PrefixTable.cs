@@ -10,10 +10,9 @@ namespace Holdfast.Cli;
 internal static class PrefixTable
 {
     /// <summary>Returns nothing if no key was used.</summary>
-    /// <param name="report">Null from a server of an older version.</param>
-    public static IEnumerable<IRenderable> Of(PrefixReport? report)
+    public static IEnumerable<IRenderable> Of(PrefixReport report)
     {
-        if (report is not { Top.Count: > 0 })
+        if (report.Top.Count == 0)
         {
             return [];
         }

@@ -37,7 +37,7 @@ internal static class ProxyStatusText
             )
         );
         UsageText.Write(console, [.. status.Passwords, .. status.Ports]);
-        if (status.Writers is { Top.Count: > 0 })
+        if (status.Writers.Top.Count > 0)
         {
             console.WriteLine();
             console.Write(new Rows(WriterTable.Of(status.Writers, isOfProxy: true)));

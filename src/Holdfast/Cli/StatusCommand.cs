@@ -49,7 +49,8 @@ internal static class StatusCommand
             var mayFallBack = listener is { SessionPort: 0, Data: null } && (!isCheck || listener.Sockets.Count == 0);
             var answer = await WaitOption.AskAsync(
                 time,
-                () => AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, mayFallBack, cancellation),
+                async () =>
+                    RefuseOld(await AskEitherAsync(listener, parsed.GetValue(ofProxy) || listener.IsProxy, mayFallBack, cancellation)),
                 found => FindObstacle(found) ?? (needsOther && !IsRedundant(found) ? NoOther : null),
                 terminal.ReportWaiting,
                 cancellation
@@ -78,6 +79,14 @@ internal static class StatusCommand
             return isCheck && FindObstacle(answer) is not null ? ExitCode.NotNow : ExitCode.Success;
         });
     }
+
+    /// <summary>The answer of a server that is too old lacks fields. A proxy keeps running through an upgrade of its package.</summary>
+    private static Answer RefuseOld(Answer answer) =>
+        (answer.Proxy?.Version ?? answer.Instance!.Instance.Version) is var version && ReleaseInfo.IsTooOld(version)
+            ? throw new AdminRequestException(
+                $"the server is Holdfast {version}, and this command needs {ReleaseInfo.OldestPeer} or later. Upgrade and restart the server."
+            )
+            : answer;
 
     /// <summary>A web server has only a proxy. A user who has named an instance is never shown a proxy in its place.</summary>
     private static async Task<Answer> AskEitherAsync(

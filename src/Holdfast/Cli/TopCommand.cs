@@ -90,11 +90,10 @@ internal static class TopCommand
     /// <param name="height">The lines of the window.</param>
     private static Table Rates(RequestReport? before, RequestReport after, int height)
     {
-        before = before?.Seconds < after.Seconds ? before : new(0, []);
-        var earlier = CountsOf(before);
+        var (earlier, since) = before?.Seconds < after.Seconds ? (CountsOf(before), before.Seconds) : ([], 0);
         var rates =
             from one in CountsOf(after)
-            let rate = (one.Value - earlier.GetValueOrDefault(one.Key)) / (after.Seconds - before.Seconds)
+            let rate = (one.Value - earlier.GetValueOrDefault(one.Key)) / (after.Seconds - since)
             where rate > 0
             orderby rate descending
             select (one.Key.Request, one.Key.Result, rate.ToString(rate < 10 ? "0.#" : "0", CultureInfo.InvariantCulture));
@@ -107,10 +106,9 @@ internal static class TopCommand
         return table;
     }
 
-    /// <summary>A server of 0.5 reports its Redis commands only as HTTP requests.</summary>
     private static Dictionary<(string Request, string Result), long> CountsOf(RequestReport report) =>
-        (report.HttpRequests ?? report.Requests)
-            .Select(one => (Key: (one.Method, one.Status.ToString(CultureInfo.InvariantCulture)), one.Count))
-            .Concat(report.Commands?.Select(one => ((one.Command, one.Result), one.Count)) ?? [])
+        report
+            .HttpRequests.Select(one => (Key: (one.Method, one.Status.ToString(CultureInfo.InvariantCulture)), one.Count))
+            .Concat(report.Commands.Select(one => ((one.Command, one.Result), one.Count)))
             .ToDictionary();
 }

@@ -10,11 +10,10 @@ namespace Holdfast.Cli;
 internal static class WriterTable
 {
     /// <summary>Returns nothing if nobody has written.</summary>
-    /// <param name="report">Null from a server of an older version.</param>
     /// <param name="isOfProxy">A proxy knows no callers and no keys.</param>
-    public static IEnumerable<IRenderable> Of(WriterReport? report, bool isOfProxy = false)
+    public static IEnumerable<IRenderable> Of(WriterReport report, bool isOfProxy = false)
     {
-        if (report is not { Top.Count: > 0 })
+        if (report.Top.Count == 0)
         {
             return [];
         }

@@ -28,25 +28,16 @@ internal sealed record ProxyStatus(
 {
     public const string Path = "/proxy/status";
 
-    /// <summary>A proxy of an older version sends none.</summary>
-    public WriterReport? Writers { get; init; }
+    public required WriterReport Writers { get; init; }
 
-    /// <summary>Combined from its instances; null while none tells. A proxy of an older version sends none.</summary>
+    /// <summary>Combined from its instances; null while none tells.</summary>
     public UserReport? Users { get; init; }
 
-    /// <summary>The passwords of each instance that serves, whose files can differ. A server of an older version sends none.</summary>
-    public IReadOnlyList<Usage> Passwords
-    {
-        get;
-        init => field = value ?? [];
-    } = [];
+    /// <summary>The passwords of each instance that serves, whose files can differ.</summary>
+    public IReadOnlyList<Usage> Passwords { get; init; } = [];
 
-    /// <summary>Each plain port with the TLS port beside it. A server of an older version sends none.</summary>
-    public IReadOnlyList<Usage> Ports
-    {
-        get;
-        init => field = value ?? [];
-    } = [];
+    /// <summary>Each plain port with the TLS port beside it.</summary>
+    public IReadOnlyList<Usage> Ports { get; init; } = [];
 
     public static ProxyStatus Read(
         ProxyServices proxy,

@@ -135,7 +135,7 @@ public sealed class WriterSummaryTests
         Assert.Contains("Most writes in the last 55 s", text.ToString(), StringComparison.Ordinal);
         Assert.Matches(@"\[red]a\?\[2J +::1 +redis +5,000 +50 % +2\.0 KiB +\? ", text.ToString());
         Assert.Matches(@"(?s) 7\+ .* - +others +- +2,000 +20 % +1 bytes +0 .*\[a hint]", text.ToString());
-        Assert.Empty(WriterTable.Of(null));
+        Assert.Empty(WriterTable.Of(new(60, [], [])));
     }
 
     private static Writer At(int address, string caller) => new(caller, Via.Http, new IPAddress(address));

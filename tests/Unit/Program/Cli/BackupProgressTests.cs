@@ -29,17 +29,6 @@ public sealed class BackupProgressTests
     }
 
     [Fact]
-    public async Task The_answer_of_a_server_without_progress_is_a_success()
-    {
-        using StringContent answer = new("{\n  \"directory\": \"/copy\"\n}", Encoding.UTF8, "application/json");
-        List<CopyProgress> reports = [];
-
-        await BackupCommands.ReadAnswerAsync(answer, reports.Add, CancellationToken.None);
-
-        Assert.Empty(reports);
-    }
-
-    [Fact]
     public async Task An_answer_without_its_last_line_is_no_success()
     {
         using StringContent answer = new("""{"progress":{"bytesDone":9,"bytesTotal":9}}""", Encoding.UTF8, BackupLine.MediaType);

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Holdfast.Admin;
 using Holdfast.Cli;
 using Holdfast.Engines;
@@ -64,15 +63,6 @@ public sealed class StatusCommandTests
         var lines = Write(new(StatusHealth.Healthy, "All sessions are served.", true, s_instance) { Warnings = ["Hints: too short"] });
 
         Assert.Equal("warning: Hints: too short", lines[^1]);
-    }
-
-    [Fact]
-    public void The_status_of_an_older_server_has_no_warnings()
-    {
-        var status = JsonSerializer.Deserialize("""{"health": "healthy", "summary": "Well."}""", AdminJson.Default.StatusView);
-
-        Assert.Empty(status!.Warnings);
-        Assert.Empty(status.Refusals);
     }
 
     [Fact]
