@@ -21,9 +21,6 @@ public sealed record EngineCapabilities(Capabilities Store)
 
     public ISchema? Schema { get; init; }
 
-    /// <summary>Removes the expired sorted sets, which version 0.3 cannot read. With true, it deletes the live ones too.</summary>
-    public Func<bool, CancellationToken, Task<SchemaAnswer>>? DowngradeAsync { get; init; }
-
     public IDataFolder? DataFolder { get; init; }
 
     /// <summary>Returns each error in the engine's files as <c>FILE:LINE: message</c>. It leaves the store closed, which may be locked.</summary>

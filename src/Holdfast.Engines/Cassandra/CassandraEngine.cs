@@ -27,7 +27,6 @@ public sealed class CassandraEngine(CassandraSettings settings, TimeProvider tim
         {
             IsShared = true,
             Schema = Schema,
-            DowngradeAsync = Schema.DowngradeAsync,
             CheckFiles = CheckFiles,
             ReadExpiries = () => _expiries,
             TlsFiles = (

@@ -1,4 +1,3 @@
-using Holdfast.Engines.Cassandra.Atomic;
 using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Engines.Features;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -77,44 +76,5 @@ public sealed class CassandraSchema(CassandraSettings settings, TimeProvider tim
                 ? "and every node agrees on the schema"
                 : $"but not yet on {string.Join(", ", result.HostsBehind)}. A host that is down gets the schema when it starts";
         return new(true, $"{Cassandra.Keyspace}.{Cassandra.Table} is there, {agreement}");
-    }
-
-    public async Task<SchemaAnswer> DowngradeAsync(bool deletesLive, CancellationToken cancellationToken)
-    {
-        SortedSetRemoval removal = new(settings.Store(), time);
-        var client = settings.Cluster() with
-        {
-            Keyspace = Cassandra.Keyspace,
-            Probe = removal.Probe,
-            Deadline = ReachTimeout, // no user waits for these requests
-        };
-        await using CqlCluster cluster = new(client, removal.Statements, time, NullLoggerFactory.Instance, null);
-        cluster.Start();
-        var began = time.GetTimestamp();
-        while (!cluster.CanServe)
-        {
-            if (time.GetElapsedTime(began) > ReachTimeout)
-            {
-                return new(false, $"no node serves within {ReachTimeout.TotalSeconds:0} s: {cluster.DescribeUnreachable()}");
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
-        }
-
-        try
-        {
-            var (removed, kept) = await removal.RunAsync(cluster, client.Deadline, deletesLive, cancellationToken);
-            return kept == 0
-                ? new(true, $"version 0.3 can read all rows. Sorted sets removed: {removed}")
-                : new(
-                    false,
-                    $"version 0.3 cannot read sorted sets. Expired and removed: {removed}. Still live: {kept}. "
-                        + "To delete those too, add --delete-sorted-sets."
-                );
-        }
-        catch (ClusterFailedException failure)
-        {
-            return new(false, $"some sorted sets may be left: {failure.Message}. Run the command again when all nodes are up.");
-        }
     }
 }

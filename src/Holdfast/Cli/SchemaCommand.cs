@@ -32,27 +32,7 @@ internal static class SchemaCommand
             terminal, "apply", "Creates the tables, and Cassandra's keyspace, where they are missing; changes nothing that is there.",
             "The number of replicas in a data centre. On Cassandra, give it once for each data centre.", isRequired: true,
             async (tables, dataCenters, cancellation) => Report(terminal, await tables.ApplyAsync(dataCenters, cancellation))));
-        schema.Add(CreateDowngrade(terminal));
         return schema;
-    }
-
-    private static Command CreateDowngrade(Terminal terminal)
-    {
-        Option<bool> deletesLive = new("--delete-sorted-sets") { Description = "Also deletes the sorted sets that have not expired." };
-        var command = ConfigCommand.AddOptions(
-            new("downgrade", "Prepares Cassandra for a return to Holdfast 0.3: removes expired sorted sets, and counts the rest.") { deletesLive });
-        command.SetAction(async (parsed, cancellation) =>
-        {
-            if (ConfigCommand.Load(terminal, parsed) is not { Options: var options })
-            {
-                return ExitCode.BadConfiguration;
-            }
-
-            return EngineChoice.For(options, TimeProvider.System).Capabilities.DowngradeAsync is { } downgrade
-                ? Report(terminal, await downgrade(parsed.GetValue(deletesLive), cancellation))
-                : terminal.Fail("Only Cassandra needs this command. For this engine, see docs/operate/upgrading.md#go-back.", ExitCode.Failure);
-        });
-        return command;
     }
 
     private static Command Create(

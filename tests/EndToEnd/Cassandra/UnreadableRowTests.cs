@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Cassandra;
 
-/// <summary>Rows of the atomic table that this version, or version 0.3, cannot read.</summary>
+/// <summary>Rows of the atomic table that this version cannot read.</summary>
 [Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class UnreadableRowTests
 {
@@ -41,36 +41,6 @@ public sealed class UnreadableRowTests
         await Eventually.TrueAsync(() => server.Output.Contains("docs/fix/README.md", StringComparison.Ordinal), "the remedy");
     }
 
-    /// <summary>Version 0.3 fails on each row without a kind.</summary>
-    [Fact]
-    public async Task A_downgrade_removes_expired_sorted_sets_and_live_ones_only_on_request()
-    {
-        await using var cluster = await ClusterOnSockets.StartAsync(19);
-        await using var server = await StartAsync(cluster);
-        await using var redis = await RedisSocket.ConnectAsync(server.Redis!);
-        await redis.PipelineAsync("ZADD expired 1 a", "PEXPIRE expired 1");
-        await Eventually.TrueAsync(async () => await redis.AskAsync("EXISTS", "expired") == ":0\r\n", "the expiry");
-        await redis.PipelineAsync("SELECT 1", "ZADD live 1 a", "HSET session user alice");
-        Assert.Equal(2, await CountRowsWithoutKindAsync());
-
-        var careful = await DowngradeAsync();
-        Assert.Equal((1, 1), (careful.ExitCode, await CountRowsWithoutKindAsync()));
-        Assert.Contains("--delete-sorted-sets", careful.Error, StringComparison.Ordinal);
-        Assert.Equal(":1\r\n", await redis.AskAsync("ZCARD", "live"));
-
-        Assert.Equal((0, 0), ((await DowngradeAsync("--delete-sorted-sets")).ExitCode, await CountRowsWithoutKindAsync()));
-        Assert.Equal([":0", "$5\r\nalice"], await redis.PipelineAsync("EXISTS live", "HGET session user"));
-
-        Task<int> CountRowsWithoutKindAsync() => QueryAsync(cluster, "SELECT kind FROM kask.values_atomic");
-
-        Task<(int ExitCode, string Output, string Error)> DowngradeAsync(params string[] options) =>
-            Testing.HoldfastProcess.RunAsync(
-                Path.GetDirectoryName(server.Configuration)!,
-                ["schema", "downgrade", "--config", server.Configuration, .. options],
-                ("HOLDFAST__CASSANDRA__CONNECT_TIMEOUT_MS", "60000")
-            );
-    }
-
     private static async Task<HoldfastProcess> StartAsync(ClusterOnSockets cluster)
     {
         await QueryAsync(cluster, "INSERT INTO kask.values_patterns (scope, name, value) VALUES ('all', 'pattern *', 'added 1')");
@@ -82,8 +52,7 @@ public sealed class UnreadableRowTests
         );
     }
 
-    /// <summary>Returns the number of rows whose first column is null.</summary>
-    private static async Task<int> QueryAsync(ClusterOnSockets cluster, string statement)
+    private static async Task QueryAsync(ClusterOnSockets cluster, string statement)
     {
         CqlClusterOptions client = new()
         {
@@ -101,13 +70,6 @@ public sealed class UnreadableRowTests
                 (result = await cql.QueryAsync(statement, ConsistencyLevel.LocalQuorum, CancellationToken.None)).Reason is null,
             statement
         );
-        using var rows = result.Rows;
-        var nulls = 0;
-        while (rows?.Read() is true)
-        {
-            nulls += rows.IsNull(0) ? 1 : 0;
-        }
-
-        return nulls;
+        result.Rows?.Dispose();
     }
 }
