@@ -18,7 +18,4 @@ public static partial class BackupLog
 
     [LoggerMessage(723, LogLevel.Warning, "The backup to {Path} failed: {Reason}")]
     public static partial void BackupFailed(this ILogger logger, string path, string reason);
-
-    [LoggerMessage(724, LogLevel.Information, "{Limit}")]
-    public static partial void BackupNeedsVersion(this ILogger logger, string limit);
 }

@@ -248,7 +248,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
     {
         if (!AtomicFile.IsThere(Format.Path))
         {
-            Format.Write(FormatFile.WithJournal);
+            Format.Write(FormatFile.Newest);
         }
 
         if (Directory.Exists(DatabaseOf(1)))

@@ -28,7 +28,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
 
     public RocksDatabase Create()
     {
-        Journal = Journal.Empty(_files, _generationBytes, FormatFile.Encrypted);
+        Journal = Journal.Empty(_files, _generationBytes);
         TombstoneEndMs = 0;
         return Prepare(
             RocksDatabase.Open(folder.Database, folder.Clock.DroppableMs, create: true, bound: folder.Bound),
@@ -39,7 +39,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
     /// <summary>Checks the files of an existing store, and reads its journal.</summary>
     public void Load()
     {
-        Journal = Journal.Empty(_files, _generationBytes, folder.Format.Current);
+        Journal = Journal.Empty(_files, _generationBytes);
         Check(mark =>
         {
             Journal = Journal.Read(_files, _generationBytes, mark, logger);
@@ -70,9 +70,9 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
             OpenAttempt attempt = new(folder.Database);
             try
             {
-                if (HasOwnLog)
+                if (folder.Format.Current < FormatFile.Newest)
                 {
-                    AddJournal();
+                    Upgrade();
                 }
 
                 // A compaction that meets a damaged block makes RocksDB refuse writes, so none may run before the merge has ended.
@@ -133,11 +133,8 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         }
         catch (RocksDbException error) when (error.ToResult().IsPermanent)
         {
-            EmbeddedLog.ReadFailed(logger, error.SafeMessage);
-            return new MergeMark(
-                Journal is { Merged: >= 0 } open ? open.Merged : _files.FindSurelyMerged(),
-                folder.Format.OfTables
-            );
+            Log.ReadFailed(logger, error.SafeMessage);
+            return new MergeMark(Journal is { Merged: >= 0 } open ? open.Merged : _files.FindSurelyMerged());
         }
     }
 
@@ -154,35 +151,37 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         }
     }
 
-    /// <summary>
-    /// Lets RocksDB put its own log into table files, and makes the journal. FORMAT is written last, so an interrupted upgrade
-    /// leaves a valid store of the old format.
-    /// </summary>
-    private void AddJournal()
+    /// <summary>FORMAT is written last, so an interrupted upgrade leaves a valid store of the old format.</summary>
+    private void Upgrade()
     {
-        using (
-            RocksDatabase database = RocksDatabase.Open(
-                folder.Database,
-                folder.Clock.DroppableMs,
-                create: false,
-                compact: false,
-                hasOwnLog: true
-            )
-        )
+        if (HasOwnLog)
         {
-            try
-            {
-                OwnEntries.MoveLastBackup(database);
-            }
-            catch (RocksDbException error)
-            {
-                EmbeddedLog.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
-            }
-
-            Journal!.Restart(database);
+            AddJournal();
         }
 
-        folder.Format.Write(folder.Format.Journaled);
-        EmbeddedLog.JournalAdded(logger, folder.Path, folder.Format.Journaled);
+        folder.Format.Write(FormatFile.Newest);
+        Log.FormatUpgraded(logger, folder.Path, FormatFile.Newest);
+    }
+
+    /// <summary>Lets RocksDB put its own log into table files, and makes the journal.</summary>
+    private void AddJournal()
+    {
+        using RocksDatabase database = RocksDatabase.Open(
+            folder.Database,
+            folder.Clock.DroppableMs,
+            create: false,
+            compact: false,
+            hasOwnLog: true
+        );
+        try
+        {
+            OwnEntries.MoveLastBackup(database);
+        }
+        catch (RocksDbException error)
+        {
+            Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
+        }
+
+        Journal!.Restart(database);
     }
 }

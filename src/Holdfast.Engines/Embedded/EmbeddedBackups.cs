@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Engines.Features;
 using Holdfast.Records;
 using Holdfast.Storage;
@@ -56,10 +55,6 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
         try
         {
             await store.BackupAsync(directory, new ProgressRelay(report), cancellationToken);
-            if (StoreBackup.FindVersionLimit(directory) is { } limit)
-            {
-                logger.BackupNeedsVersion(limit);
-            }
 
             // Only the status reads this entry, so a failed write does not fail the backup.
             var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));

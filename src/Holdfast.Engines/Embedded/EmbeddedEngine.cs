@@ -152,7 +152,10 @@ public sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listing
     public Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken) =>
         Backups.TryBackUpAsync(directory, report, cancellationToken);
 
-    public string? FindVersionLimit(string directory) => StoreBackup.FindVersionLimit(directory);
+    string? IBackup.Note =>
+        SecretPath is null
+            ? null
+            : $"Values that are no sessions need the secret of {ValueSecrets.Setting}, which this backup does not contain. Keep a copy of it in another place.";
 
     public async Task<List<string>> RestoreAsync(
         RestoreRequest request,

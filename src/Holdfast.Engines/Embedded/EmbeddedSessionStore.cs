@@ -90,7 +90,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
             ExpiredEntries = _expired,
             FreeSpace = Room,
         };
-        _batch = new(_current, recent, cache, renewals, ids, folder.Format)
+        _batch = new(_current, recent, cache, renewals, ids)
         {
             LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
             FinalTombstones = new(listing),

@@ -62,11 +62,8 @@ internal sealed class StoreMetrics : IDisposable
 internal static partial class EmbeddedLog
 {
     [LoggerMessage(230, LogLevel.Information,
-        "{Path} has format {Format} from now on, which some earlier versions cannot open. To go back, see docs/operate/upgrading.md#go-back")]
-    public static partial void JournalAdded(ILogger logger, string path, int format);
-
-    [LoggerMessage(860, LogLevel.Warning, "The store has format {Format} from now on, which version {Version} cannot open. To go back, see docs/operate/upgrading.md#go-back")]
-    public static partial void FormatExtended(ILogger logger, int format, string version);
+        "{Path} has format {Format} from now on, which earlier versions cannot open. To go back, see docs/operate/upgrading.md#go-back")]
+    public static partial void FormatUpgraded(ILogger logger, string path, int format);
 
     [LoggerMessage(231, LogLevel.Information,
         "Sessions are sealed by the slower cipher of .NET: this processor has no AES instructions, or libsodium is not beside the program")]

@@ -17,6 +17,6 @@ public interface IBackup
     /// <exception cref="IOException">The message explains the cause to an operator.</exception>
     Task<bool> TryBackUpAsync(string directory, Action<CopyProgress> report, CancellationToken cancellationToken);
 
-    /// <summary>Says which earlier versions cannot restore a complete backup; null if there is nothing to say.</summary>
-    string? FindVersionLimit(string directory) => null;
+    /// <summary>What a restore needs beside the backup; null for nothing.</summary>
+    string? Note => null;
 }

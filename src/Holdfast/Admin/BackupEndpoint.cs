@@ -51,11 +51,11 @@ internal sealed class BackupEndpoint(IEngine engine)
             }
             else if (context.Response.HasStarted)
             {
-                await SendAsync(context, new(Directory: request.Directory, Note: backup.FindVersionLimit(request.Directory)));
+                await SendAsync(context, new(Directory: request.Directory, Note: backup.Note));
             }
             else
             {
-                await AdminHttp.AnswerAsync(context, request with { Note = backup.FindVersionLimit(request.Directory) }, AdminJson.Default.BackupRequest);
+                await AdminHttp.AnswerAsync(context, request with { Note = backup.Note }, AdminJson.Default.BackupRequest);
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -109,6 +109,6 @@ internal sealed class BackupEndpoint(IEngine engine)
 
 /// <summary>The request for a backup, and the answer when it is complete.</summary>
 /// <param name="Directory">An absolute path on the server.</param>
-/// <param name="Note">In the answer, if earlier versions cannot restore the backup.</param>
+/// <param name="Note">In the answer, if a restore needs more than the backup.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record BackupRequest([property: JsonRequired] string Directory, string? Note = null);

@@ -7,7 +7,7 @@ namespace Holdfast.Admin;
 /// <summary>One line of the answer to a backup with progress. It has exactly one of the first three fields.</summary>
 /// <param name="Directory">In the last line, if the backup is complete.</param>
 /// <param name="Error">In the last line, if the backup has failed.</param>
-/// <param name="Note">Beside the directory, if earlier versions cannot restore the backup.</param>
+/// <param name="Note">Beside the directory, if a restore needs more than the backup.</param>
 internal sealed record BackupLine(
     CopyProgress? Progress = null,
     string? Directory = null,

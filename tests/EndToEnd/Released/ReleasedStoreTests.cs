@@ -95,9 +95,9 @@ public sealed class ReleasedStoreTests : IDisposable
 
         await redis.AskAsync("SET", "text", "v");
         Assert.Equal(":-1\r\n", await redis.AskAsync("TTL", "text"));
-        Assert.EndsWith("format 5\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
+        Assert.EndsWith("format 9\n", File.ReadAllText(Path.Combine(Data, "FORMAT")), StringComparison.Ordinal);
         await Eventually.TrueAsync(
-            () => server.Output.Contains("has format 5", StringComparison.Ordinal),
+            () => server.Output.Contains("has format 9", StringComparison.Ordinal),
             "the new format in the log"
         );
     }

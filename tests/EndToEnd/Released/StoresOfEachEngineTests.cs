@@ -65,11 +65,7 @@ public sealed class StoresOfEachEngineTests
             await AssertPagesAndHighDatabasesAsync(server, isBackup);
         }
 
-        Assert.EndsWith(
-            release == "0.5.0" ? "format 7\n" : "format 5\n",
-            File.ReadAllText(Path.Combine(data, "FORMAT")),
-            StringComparison.Ordinal
-        );
+        Assert.EndsWith("format 9\n", File.ReadAllText(Path.Combine(data, "FORMAT")), StringComparison.Ordinal);
     }
 
     [Theory]

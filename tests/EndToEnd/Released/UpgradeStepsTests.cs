@@ -18,14 +18,23 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_embedded_store_and_its_backups_open_in_both_releases()
+    public async Task The_embedded_store_goes_back_only_through_the_backup_from_before_the_upgrade()
     {
         var old = ReleasedProgram.Find();
-        await UpgradeAndGoBackAsync(old, "storage: {embedded: {path: data}}", backsUp: true);
+        await UpgradeAsync(old, "storage: {embedded: {path: data}}", backsUp: true);
+        await ServeAsync(_new, AssertAllChangesAsync);
+
+        await using (var refused = Start(old, "serve"))
+        {
+            Assert.NotEqual(0, await refused.ExitAsync());
+            Assert.Contains("has format 9", refused.Output + refused.Error, StringComparison.Ordinal);
+        }
 
         WriteConfiguration("storage: {embedded: {path: restored}}");
-        await RunAsync(old, "restore", _folder.Combine("after"));
-        await ServeAsync(old, AssertAllChangesAsync);
+        await RunAsync(old, "restore", _folder.Combine("before"));
+        await ServeAsync(old, async redis =>
+            Assert.Equal(":1 :0 :5000", await AskAsync(redis, "EXISTS stays", "EXISTS new", "SCARD index"))
+        );
     }
 
     [Fact]
@@ -34,7 +43,9 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
         var old = ReleasedProgram.Find();
         var (url, _) = await postgres.NewSchemaAsync();
 
-        await UpgradeAndGoBackAsync(old, $"postgres: {{url: '{url}', timeout: 30s}}", backsUp: false);
+        await UpgradeAsync(old, $"postgres: {{url: '{url}', timeout: 30s}}", backsUp: false);
+
+        await ServeAsync(old, AssertAllChangesAsync);
     }
 
     private static async Task<string> AskAsync(Uri server, params string[] commands)
@@ -60,13 +71,13 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
         );
     }
 
-    private async Task UpgradeAndGoBackAsync(string old, string storage, bool backsUp)
+    private async Task UpgradeAsync(string old, string storage, bool backsUp)
     {
         WriteConfiguration(storage);
         await ServeAsync(old, async redis =>
         {
             Assert.Equal("+OK :5000", await AskAsync(redis, "MSET stays in leaves in is-ended in", $"SADD index {s_members}"));
-            await BackUpAsync(old, "before");
+            await (backsUp ? RunAsync(old, "backup", _folder.Combine("before")) : Task.CompletedTask);
         });
         await ServeAsync(_new, async redis =>
         {
@@ -77,12 +88,7 @@ public sealed class UpgradeStepsTests(SharedPostgres postgres) : IClassFixture<S
                 await AskAsync(proxy.Redis, "DEL leaves", "SET new in EX 86400", "SADD index more", "INCR count")
             );
             await RunAsync(_new, "sessions", "end", "is-ended", "--yes");
-            await BackUpAsync(_new, "after");
         });
-        await ServeAsync(old, AssertAllChangesAsync);
-
-        Task BackUpAsync(string program, string name) =>
-            backsUp ? RunAsync(program, "backup", _folder.Combine(name)) : Task.CompletedTask;
     }
 
     private void WriteConfiguration(string storage) =>

@@ -55,13 +55,13 @@ internal static class StoreBackup
         string staging = FreeStagingPath(storeFolder);
         try
         {
-            int format = BackupFormat.Lower(staging, Link(current, store.Journal, staging), now.ToUnixTimeMilliseconds(), cancellationToken);
+            Link(current, store.Journal, staging);
             BackupTime.Write(staging, now);
             position.Write(staging);
             FileInfo[] files =
                 [.. new DirectoryInfo(staging).EnumerateFiles().OrderBy(file => file.Name, StringComparer.Ordinal)];
             RefuseWithoutRoom(files.Sum(file => file.Length), storeFolder, minFreeBytes, directory);
-            await CopyAsync(files, format, directory, progress, cancellationToken);
+            await CopyAsync(files, directory, progress, cancellationToken);
         }
         finally
         {
@@ -136,21 +136,6 @@ internal static class StoreBackup
         }
     }
 
-    /// <summary>Says which earlier versions cannot restore a backup; null if version 0.3 can.</summary>
-    /// <exception cref="IOException">The folder is no backup.</exception>
-    internal static string? FindVersionLimit(string directory) => BackupManifest.Read(directory).Format switch
-    {
-        < FormatFile.WithSortedSets => null,
-        FormatFile.WithSortedSets =>
-            "Holdfast 0.3 and earlier cannot restore this backup, because the store has held sorted sets, collections of 16 KiB or more, or other newer entries. "
-            + "Restore it with 0.4 or later.",
-        FormatFile.WithSecrets =>
-            $"Values that are no sessions need the secret of {Storage.ValueSecrets.Setting}, which this backup does not contain. Keep a copy of it in another place. "
-            + "Holdfast 0.7 and earlier cannot restore this backup.",
-        _ => "Holdfast 0.4 and earlier cannot restore this backup, because it has large collections in chunks, keys in a database above 15, "
-            + "or TTLs from 'holdfast sessions expire-unlisted'. See docs/operate/upgrading.md#formats.",
-    };
-
     /// <summary>A restore loses the later logins, so the operator chooses the backup.</summary>
     private static void RefuseSeries(string directory)
     {
@@ -173,19 +158,12 @@ internal static class StoreBackup
         return path;
     }
 
-    /// <summary>Returns the format of the linked files.</summary>
-    private static int Link(CurrentDatabase current, Journal journal, string staging)
+    private static void Link(CurrentDatabase current, Journal journal, string staging)
     {
         using RocksDatabase database = current.TryAcquire() ?? throw new IOException("The database is being reopened; try again.");
         try
         {
-            int format = 0;
-            journal.MergePrevious(database, then: mark =>
-            {
-                database.Checkpoint(staging);
-                format = mark.TablesFormat;
-            });
-            return format;
+            journal.MergePrevious(database, then: () => database.Checkpoint(staging));
         }
         catch (RocksDbException error)
         {
@@ -204,7 +182,7 @@ internal static class StoreBackup
     }
 
     private static async Task CopyAsync(
-        FileInfo[] files, int format, string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
+        FileInfo[] files, string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
     {
         bool made = !Directory.Exists(directory);
         AtomicFile.MakePrivateFolder(directory);
@@ -219,7 +197,7 @@ internal static class StoreBackup
             long total = files.Sum(file => file.Length);
             long done = 0;
             progress.Report(new BackupProgress(0, total));
-            BackupManifest manifest = new() { Format = format };
+            BackupManifest manifest = new();
             foreach (FileInfo file in files)
             {
                 string copy = Path.Combine(folder, file.Name);
@@ -260,7 +238,7 @@ internal sealed class BackupManifest
 
     private const string FirstLine = "holdfast backup, format ";
 
-    public int Format { get; init; } = FormatFile.Encrypted;
+    public int Format { get; init; } = FormatFile.OfBackups;
 
     /// <summary>The files by name: length in bytes and SHA-256 in hexadecimal.</summary>
     public SortedDictionary<string, (long Length, string Sha256)> Files { get; } = new(StringComparer.Ordinal);

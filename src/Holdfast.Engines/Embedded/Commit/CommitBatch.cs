@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Holdfast.Engines.Embedded.Files;
 using Holdfast.Engines.Embedded.Journaling;
 using Holdfast.Engines.Embedded.Renewals;
 using Holdfast.Engines.Embedded.RocksDb;
@@ -15,7 +14,7 @@ namespace Holdfast.Engines.Embedded.Commit;
 /// </summary>
 /// <param name="seal">Null to store no ids.</param>
 internal sealed class CommitBatch(
-    CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal, FormatFile format)
+    CurrentDatabase databases, RecentWrites recent, ValueCache cache, RenewalTable renewals, IdSeal? seal)
 {
     private const int LargeCollectionBytes = 16 * 1024;
 
@@ -42,8 +41,6 @@ internal sealed class CommitBatch(
 
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
-
-    public BatchFormat Format { get; } = new(format);
 
     public bool HasFlush => _flushed.Count > 0;
 
@@ -72,8 +69,6 @@ internal sealed class CommitBatch(
         {
             switch (change.Kind)
             {
-                case ChangeKind.Delete or ChangeKind.Flush when Format.Excludes(change.Key):
-                    break;
                 case ChangeKind.Renew when staysInMemory:
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
@@ -139,7 +134,6 @@ internal sealed class CommitBatch(
                 Records.Add(JournalRecord.Create(recent.Active, JournalRecordKind.Put, rewrite.StoredKey, rewrite.After.Length));
                 rewrite.After.CopyTo(Records[^1].Payload);
                 _addsExpiry |= AddedExpiry.IsIn(rewrite.After);
-                Format.Need(FormatFile.NeededBy(KeyRange.Of(rewrite.StoredKey), rewrite.After));
             }
 
             return WriteResult.Ok;
@@ -176,7 +170,6 @@ internal sealed class CommitBatch(
         _flushed.Clear();
         _frozen.Clear();
         _replaced.Clear();
-        Format.Clear();
         _addsExpiry = false;
         Bytes = 0;
     }
@@ -327,7 +320,6 @@ internal sealed class CommitBatch(
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes], Secrets);
         JournalRecord record = JournalRecord.Create(recent.Active, JournalRecordKind.Put, key.Stored, EntryKey.EntryBytes(value.Length, header));
         key.Encrypt(header, value, record.Payload, seal);
-        Format.Need(FormatFile.NeededBy(KeyRange.Of(key.Stored), header));
         Records.Add(record);
         EntryState state = new(header, EntrySeal.WriteIdOf(record.Payload));
         Bytes += value.Length;

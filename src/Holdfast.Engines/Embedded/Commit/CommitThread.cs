@@ -228,11 +228,6 @@ internal sealed class CommitThread(
         pace.BeginWrite();
         try
         {
-            if (batch.Format.ExtendIfNeeded() is { } format)
-            {
-                EmbeddedLog.FormatExtended(logger, format, format == FormatFile.ExtendedWithJournal ? "0.4" : "0.7");
-            }
-
             if (batch.Records.Count > 0)
             {
                 // A merge drops the files of a flush. If a power cut then undid the flush, it could uncover older entries below them.

@@ -26,12 +26,11 @@ internal sealed class Journal : IDisposable
     private readonly JournalFolder _folder;
     private readonly long _fullBytes;
     private volatile JournalFile? _file;
-    private MergeMark _mark;
-    private long _merged; // the generation of the mark, for threads without the lock
+    private long _merged;
 
-    private Journal(JournalFolder folder, long fullBytes, Generations generations, MergeMark mark)
+    private Journal(JournalFolder folder, long fullBytes, Generations generations, long merged)
     {
-        (_folder, _fullBytes, _mark, _merged) = (folder, Sector.RoundUpToPage(fullBytes), mark, mark.Generation);
+        (_folder, _fullBytes, _merged) = (folder, Sector.RoundUpToPage(fullBytes), merged);
         Recent = new RecentWrites(generations);
     }
 
@@ -59,13 +58,12 @@ internal sealed class Journal : IDisposable
 
     /// <summary>The journal of a store that has none yet. <see cref="Restart"/> makes its files.</summary>
     /// <param name="fullBytes">The size of a generation.</param>
-    /// <inheritdoc cref="MergeMark" path="/param"/>
-    public static Journal Empty(JournalFolder folder, long fullBytes, int tablesFormat) =>
-        new(folder, fullBytes, new Generations(new Generation(0), new Generation(-1)), new MergeMark(-1, tablesFormat));
+    public static Journal Empty(JournalFolder folder, long fullBytes) =>
+        new(folder, fullBytes, new Generations(new Generation(0), new Generation(-1)), merged: -1);
 
     /// <inheritdoc cref="JournalFolder.Read(long, ILogger)"/>
     public static Journal Read(JournalFolder folder, long fullBytes, MergeMark mark, ILogger logger) =>
-        new(folder, fullBytes, folder.Read(mark.Generation, logger), mark);
+        new(folder, fullBytes, folder.Read(mark.Generation, logger), mark.Generation);
 
     public bool IsFull(bool isShortOfSpace) =>
         Math.Max(_file!.End, Recent.Active.CostBytes) >= (isShortOfSpace ? _fullBytes / UsedShare : _fullBytes);
@@ -95,14 +93,14 @@ internal sealed class Journal : IDisposable
     }
 
     /// <summary>Does nothing if RocksDB has the previous generation. Thread-safe.</summary>
-    /// <param name="then">Gets the mark, and runs before the next merge can begin.</param>
-    public void MergePrevious(RocksDatabase database, Action<MergeMark>? then = null)
+    /// <param name="then">Runs before the next merge can begin.</param>
+    public void MergePrevious(RocksDatabase database, Action? then = null)
     {
         lock (_merging)
         {
             using Generations both = Recent.Acquire();
             MergeIfNew(both.Previous, database);
-            then?.Invoke(_mark);
+            then?.Invoke();
         }
     }
 
@@ -180,10 +178,10 @@ internal sealed class Journal : IDisposable
 
     private void MergeIfNew(Generation generation, RocksDatabase database)
     {
-        if (generation.Number > _mark.Generation)
+        if (generation.Number > Merged)
         {
-            Invariant.Check(generation.Number == _mark.Generation + 1); // the mark vouches for all earlier generations
-            _mark = Merge.Run(generation, database, _mark);
+            Invariant.Check(generation.Number == Merged + 1); // the mark vouches for all earlier generations
+            Merge.Run(generation, database);
             Volatile.Write(ref _merged, generation.Number);
         }
     }

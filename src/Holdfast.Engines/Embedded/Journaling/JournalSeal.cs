@@ -10,8 +10,7 @@ namespace Holdfast.Engines.Embedded.Journaling;
 /// <remarks>
 /// The file is <c>journal/GENERATION-END.seal</c>. The next start refuses a journal that ends earlier, and otherwise deletes the
 /// seal. A copy can lose the last frames, and so undo logouts: frames do not change a file's size, and rsync skips a file with
-/// the same size and second of change. So a clean stop also adds an empty sector to both files. Version 0.4.0 ignores the seal
-/// and that sector.
+/// the same size and second of change. So a clean stop also adds an empty sector to both files.
 /// </remarks>
 internal readonly record struct JournalSeal(long Generation, long End)
 {

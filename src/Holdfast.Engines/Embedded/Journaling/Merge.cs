@@ -1,4 +1,3 @@
-using Holdfast.Engines.Embedded.Files;
 using Holdfast.Engines.Embedded.RocksDb;
 
 namespace Holdfast.Engines.Embedded.Journaling;
@@ -8,13 +7,13 @@ internal static class Merge
 {
     private const int BatchBytes = 256 * 1024;
 
-    /// <summary>Returns the new mark, when it is in a table file on the disk.</summary>
+    /// <summary>Returns when the new <see cref="MergeMark"/> is in a table file on the disk.</summary>
     /// <exception cref="RocksDbException">It failed, and RocksDB may refuse writes until it is reopened.</exception>
-    public static MergeMark Run(Generation generation, RocksDatabase database, MergeMark before)
+    public static void Run(Generation generation, RocksDatabase database)
     {
         database.WaitForCompactions();
         using WriteBatch batch = new();
-        (int format, long batchBytes) = (before.TablesFormat, 0);
+        long batchBytes = 0;
         ILookup<KeyRange, JournalRecord> high = generation.GroupHighRecords();
         foreach (KeyRange range in KeyRange.Usual.Concat(generation.HighRanges))
         {
@@ -37,7 +36,6 @@ internal static class Merge
                 else
                 {
                     batch.Put(record.Key, entry);
-                    format = Math.Max(format, FormatFile.NeededBy(range, entry));
                 }
 
                 if ((batchBytes += record.Key.Length + entry.Length) > BatchBytes)
@@ -47,11 +45,9 @@ internal static class Merge
             }
         }
 
-        MergeMark mark = new(generation.Number, format);
-        mark.AddTo(batch);
+        new MergeMark(generation.Number).AddTo(batch);
         WriteAndClear();
         database.Flush();
-        return mark;
 
         void WriteAndClear()
         {

@@ -6,8 +6,7 @@ namespace Holdfast.Engines.Embedded.Journaling;
 
 /// <summary>The entry in which RocksDB says how much of the journal it has. Each merge writes it last.</summary>
 /// <param name="Generation">The last one that it has whole.</param>
-/// <param name="TablesFormat">The oldest format that can hold its entries. A backup has no journal, so it has this format.</param>
-internal readonly record struct MergeMark(long Generation, int TablesFormat)
+internal readonly record struct MergeMark(long Generation)
 {
     private static ReadOnlySpan<byte> Id => OwnEntries.MergeMarkId;
 
@@ -24,14 +23,13 @@ internal readonly record struct MergeMark(long Generation, int TablesFormat)
     public static MergeMark Parse(ReadOnlySpan<byte> entry)
     {
         byte[] value = new EntryKey(Id, stackalloc byte[EntryKey.DigestBytes]).Decrypt(entry);
-        return new(BinaryPrimitives.ReadInt64LittleEndian(value), value[sizeof(long)]);
+        return new(BinaryPrimitives.ReadInt64LittleEndian(value)); // up to 0.7, a byte with a format follows
     }
 
     public void AddTo(WriteBatch batch)
     {
-        byte[] value = new byte[sizeof(long) + 1];
+        byte[] value = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(value, Generation);
-        value[sizeof(long)] = (byte)TablesFormat;
         batch.Put(new EntryKey(Id, stackalloc byte[EntryKey.DigestBytes]), default, new ReadOnlySequence<byte>(value));
     }
 }

@@ -7,8 +7,8 @@ namespace Holdfast.Engines.Embedded.Journaling;
 /// <summary>When the last tombstone expires, as of a clean stop. Like a <see cref="JournalSeal"/>, it is an empty file with its numbers in its name.</summary>
 /// <remarks>
 /// A save looks for a tombstone only if one may be later than the save. Those of <c>sessions end</c> are dated a minute ahead. So without this
-/// note, as after a crash, each save must look for a minute. The file is <c>journal/GENERATION-EXPIRY-CRC.tombstones</c>. Versions up to 0.6 ignore
-/// it, but each start begins a new generation, so a note that they have left behind no longer counts.
+/// note, as after a crash, each save must look for a minute. The file is <c>journal/GENERATION-EXPIRY-CRC.tombstones</c>. Each start
+/// begins a new generation, so a note that was left behind no longer counts.
 /// </remarks>
 internal static class TombstoneNote
 {

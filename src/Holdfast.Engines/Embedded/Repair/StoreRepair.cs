@@ -4,7 +4,6 @@ using Holdfast.Engines.Embedded.Journaling;
 using Holdfast.Engines.Embedded.Logouts;
 using Holdfast.Engines.Embedded.RocksDb;
 using Holdfast.Storage;
-using Holdfast.Storage.Sealing;
 
 namespace Holdfast.Engines.Embedded.Repair;
 
@@ -162,10 +161,10 @@ internal sealed class StoreRepair : IDisposable
         AtomicFile.MakePrivateFolder(tables);
         using RocksDatabase database = RocksDatabase.Open(tables, certainMs: () => 0, create: true);
         OwnerRepair owners = new(Generations);
-        MergeMark mark = new(Generation: -1, CopyEntries(database, owners, cancellationToken));
+        CopyEntries(database, owners, cancellationToken);
         foreach (Generation generation in Generations)
         {
-            mark = Merge.Run(generation, database, mark);
+            Merge.Run(generation, database);
         }
 
         if (_logouts is not null || Choice == RecoveryChoice.EndSessions)
@@ -176,31 +175,24 @@ internal sealed class StoreRepair : IDisposable
         owners.Apply(database, cancellationToken);
         using Journal journal = Journal.Empty(
             new(Path.Combine(target, DataDirectory.JournalName)),
-            RocksDatabaseSettings.GenerationBytes(target),
-            mark.TablesFormat
+            RocksDatabaseSettings.GenerationBytes(target)
         );
         journal.Restart(database);
-        new FormatFile(target).Write(FormatFile.AddJournalTo(Math.Max(mark.TablesFormat, _folder.Format.Current)));
+        new FormatFile(target).Write(FormatFile.Newest);
     }
 
     private bool IsEnded(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry) =>
         (Choice == RecoveryChoice.EndSessions && SessionRemoval.MayBeSession(entry)) || _logouts?.IsEnded(key, entry) is true;
 
-    /// <summary>Returns the oldest format that can hold the entries.</summary>
-    private int CopyEntries(RocksDatabase database, OwnerRepair owners, CancellationToken cancellationToken)
+    private void CopyEntries(RocksDatabase database, OwnerRepair owners, CancellationToken cancellationToken)
     {
         using WriteBatch batch = new();
-        (int format, long bytes) = (FormatFile.Encrypted, 0);
+        long bytes = 0;
         foreach (Row row in _database!.ReadEntries())
         {
             cancellationToken.ThrowIfCancellationRequested();
             batch.Put(row.Key.Span, row.Value.Span);
             owners.Note(row);
-            if (EntryHeader.TryRead(row.Value.Span, out _))
-            {
-                format = Math.Max(format, FormatFile.NeededBy(KeyRange.Of(row.Key.Span), row.Value.Span));
-            }
-
             if ((bytes += row.Value.Length) > BatchBytes)
             {
                 database.Write(batch);
@@ -214,7 +206,5 @@ internal sealed class StoreRepair : IDisposable
         {
             OwnEntries.MoveLastBackup(database);
         }
-
-        return format;
     }
 }

@@ -59,39 +59,22 @@ public sealed class KeyListingTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, EntryKind.Hash, false, "3")]
-    [InlineData(1, EntryKind.Bytes, false, "3")]
-    [InlineData(0, EntryKind.Bytes, true, "3")]
-    [InlineData(0, EntryKind.SortedSet, false, "4")]
-    public async Task A_backup_has_the_oldest_format_that_can_hold_its_entries(
-        int database,
-        EntryKind kind,
-        bool lists,
-        string format
-    )
+    [InlineData(0, EntryKind.Hash, false)]
+    [InlineData(1, EntryKind.Bytes, false)]
+    [InlineData(0, EntryKind.Bytes, true)]
+    [InlineData(0, EntryKind.SortedSet, false)]
+    public async Task A_backup_restores_each_kind_of_entry(int database, EntryKind kind, bool lists)
     {
         using DataFolder restored = new();
         var backup = Path.Combine(restored.Path, "backup");
         await using var store = _folder.Open(change: options => options.ListingSecret = lists ? s_secret : default);
-        await store.Commit(Put(new SessionKey("\0holdfast-canary"u8.ToArray()), "v"), Flush(0));
-        await store.Commit(lists ? new Change(ChangeKind.Delete, Key("a")) : Put(Key("a"), "v"));
-        Assert.Equal("2", await BackUpAsync("first"));
-
         await store.Commit(Put(Key("b", database), "v", kind: kind));
 
-        Assert.Equal(format, await BackUpAsync("second"));
-        await store.Commit(Put(Key("c"), "v", kind: EntryKind.List)); // it never goes down
         await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
         await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
-        Assert.EndsWith($"{format}\n", File.ReadAllText(Path.Combine(restored.Data, "FORMAT")));
+
         await using var copy = restored.Open();
         Assert.Equal("v", await copy.Text(Key("b", database)));
-
-        async Task<string> BackUpAsync(string name)
-        {
-            await store.BackupAsync(Path.Combine(restored.Path, name), new Progress<BackupProgress>(), CancellationToken.None);
-            return File.ReadLines(Path.Combine(restored.Path, name, "BACKUP")).First()[^1..];
-        }
     }
 
     [Fact]

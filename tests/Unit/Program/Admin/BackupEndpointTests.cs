@@ -26,6 +26,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         _client.BaseAddress = new Uri("http://localhost");
         options.Storage.Embedded.Path = _folder.Combine("data");
         options.Storage.Embedded.MinFreeBytes = 0;
+        options.SecretFile = _folder.Write("secret", new string('s', 44));
         var engine = EngineChoice.For(options, TimeProvider.System);
         _server = new HoldfastServer(options, engine, TimeProvider.System, [BackupEndpoint.Create(engine)], Stream.Null);
         await _server.StartAsync(CancellationToken.None);
@@ -66,17 +67,12 @@ public sealed class BackupEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_says_so_if_version_0_3_cannot_restore_it()
+    public async Task A_backup_says_that_it_lacks_the_secret_of_the_storage()
     {
         AdminListener listener = new(null, _folder.Combine("admin.sock"));
-        await using var client = await RedisSocket.ConnectAsync(_server.RedisAddress!);
 
-        await client.TellAsync("SADD set member");
-        Assert.Null(await BackupCommands.RequestAsync(listener, _folder.Combine("before"), _ => { }, CancellationToken.None));
-
-        await client.TellAsync("ZADD sorted 1 member");
         var note = await BackupCommands.RequestAsync(listener, _folder.Combine("after"), _ => { }, CancellationToken.None);
-        Assert.Contains("0.3 and earlier cannot restore", note, StringComparison.Ordinal);
+        Assert.Contains("storage.secret_file", note, StringComparison.Ordinal);
         using var plain = await AskAsync(_folder.Combine("plain"));
         Assert.Equal(note, (string?)JsonNode.Parse(await plain.Content.ReadAsStringAsync())!["note"]);
     }

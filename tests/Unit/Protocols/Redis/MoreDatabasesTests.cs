@@ -44,26 +44,19 @@ public sealed class MoreDatabasesTests : IDisposable
     }
 
     [Fact]
-    public async Task The_format_changes_only_with_the_first_high_entry_and_survives_a_restore()
+    public async Task An_entry_of_a_high_database_survives_a_restore()
     {
         using DataFolder other = new();
         var backup = Path.Combine(other.Path, "backup");
         await using var store = _folder.Open();
-        await store.Commit(Flush(16), new(Storage.ChangeKind.Delete, Key("a", 17)), Put(Key("a", 15), "v"));
-        Assert.EndsWith("format 5\n", FormatOf(_folder));
-
+        await store.Commit(Flush(16), new(Sessions.ChangeKind.Delete, Key("a", 17)), Put(Key("a", 15), "v"));
         await store.Commit(Put(Key("a", 16), "high"));
-        Assert.EndsWith("format 7\n", FormatOf(_folder));
 
         await store.BackupAsync(backup, new Progress<BackupProgress>(), default);
-        Assert.Contains("0.4 and earlier", StoreBackup.FindVersionLimit(backup));
         await StoreBackup.RestoreAsync(backup, other.Options, new Progress<BackupProgress>(), default);
         await using var restored = other.Open();
         Assert.Equal("high", await restored.Text(Key("a", 16)));
-        Assert.EndsWith("format 7\n", FormatOf(other));
     }
-
-    private static string FormatOf(DataFolder folder) => File.ReadAllText(Path.Combine(folder.Data, "FORMAT"));
 
     private Task<EmbeddedServer> StartAsync(int databases) =>
         EmbeddedServer.StartAsync(options =>

@@ -26,38 +26,13 @@ public sealed class PagedBackupTests : IDisposable
     {
         await using var store = _folder.Open(_time);
         var list = await StoredList.CreateAsync(store, s_key);
-        Assert.Equal(FormatFile.ExtendedWithJournal, new FormatFile(_folder.Data).Read());
 
-        Assert.Equal(FormatFile.Extended, await BackUpAndRestoreAsync(store));
+        Assert.Equal(FormatFile.OfBackups, await BackUpAndRestoreAsync(store));
 
         Assert.Empty(DataFolder.FilesWith(StoredList.ItemPrefix, _restored.Data));
         await using var restored = _restored.Open(_time);
         Assert.Equal(1, await restored.SweepPagesAsync());
         await list.AssertWholeAsync(restored, s_key);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_backup_has_the_older_format_after_the_last_paged_collection(bool expires)
-    {
-        await using var store = _folder.Open(_time);
-        await store.Set("session", "v", ttlSeconds: 0);
-        await StoredList.CreateAsync(store, s_key, store.NowMs + 1000);
-        await store.MergeAsync();
-        if (!expires)
-        {
-            await store.Commit(EntryCalls.Put(s_key, "packed", kind: EntryKind.List));
-        }
-
-        _time.Advance(TimeSpan.FromMinutes(2));
-        Assert.Equal(0, await store.SweepPagesAsync());
-
-        Assert.Equal(FormatFile.WithSortedSets, await BackUpAndRestoreAsync(store));
-
-        await using var restored = _restored.Open(_time);
-        Assert.Equal(("v", expires ? null : "packed"), (await restored.Get("session"), await restored.Text(s_key)));
-        Assert.Null((await restored.ReadAsync(s_key, default)).Expired);
     }
 
     private async Task<int> BackUpAndRestoreAsync(EmbeddedSessionStore store)

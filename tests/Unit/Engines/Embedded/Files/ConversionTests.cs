@@ -101,7 +101,7 @@ public sealed class ConversionTests : IDisposable
         }
 
         Assert.Empty(DataFolder.FilesWith("MARKER", folder));
-        Assert.Equal("holdfast embedded store, format 5\n", File.ReadAllText(Path.Combine(folder, "FORMAT")));
+        Assert.Equal("holdfast embedded store, format 9\n", File.ReadAllText(Path.Combine(folder, "FORMAT")));
     }
 
     private static void Copy(string from, string to)

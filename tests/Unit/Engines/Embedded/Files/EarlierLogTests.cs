@@ -208,9 +208,9 @@ public sealed class EarlierLogTests : IDisposable
         await using EmbeddedSessionStore store = EmbeddedSessionStore.Open(_folder.Options, TimeProvider.System, _lines);
 
         Assert.Equal((Value(0), Value(19)), (await store.Get("key0"), await store.Get("key19")));
-        Assert.Equal(FormatFile.WithJournal, new FormatFile(_folder.Data).Read());
+        Assert.Equal(FormatFile.Newest, new FormatFile(_folder.Data).Read());
         Assert.Single(_lines.At(LogLevel.Information), line =>
-            line.Contains("has format 5 from now on", StringComparison.Ordinal)
+            line.Contains("has format 9 from now on", StringComparison.Ordinal)
         );
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Engines.Embedded.Backup;
+using Holdfast.Engines.Embedded.Files;
 using Holdfast.Engines.Embedded.Tests.Repair;
 using Holdfast.Storage;
 using Holdfast.Values;
@@ -30,13 +31,23 @@ public sealed class OldEditTests : IDisposable
         await AssertListAsync(store, "1234");
 
         await store.BackupAsync(BackupPath, new Progress<BackupProgress>(), default);
-        Assert.Contains("0.3 and earlier", StoreBackup.FindVersionLimit(BackupPath));
         await StoreBackup.RestoreAsync(BackupPath, other.Options, default);
 
         await using var restored = other.Open(change: options => options.CacheBytes = 0);
         await AssertListAsync(restored, "1234");
         Assert.Equal(StoreStatus.Ok, await restored.Renew(s_key, lifeMs: 1_000_000_000));
         await AssertListAsync(restored, "1234");
+    }
+
+    [Fact]
+    public async Task A_folder_with_a_journal_gets_the_newest_format_when_it_is_opened()
+    {
+        FormatFile format = new(_folder.Data);
+        Assert.Equal(FormatFile.WithJournal, format.Read());
+
+        await using var store = _folder.Open();
+
+        Assert.Equal(FormatFile.Newest, format.Read());
     }
 
     [Fact]
@@ -63,7 +74,7 @@ public sealed class OldEditTests : IDisposable
     }
 
     [Fact]
-    public async Task An_added_expiry_fits_an_edited_collection_and_keeps_older_versions_out()
+    public async Task An_added_expiry_fits_an_edited_collection()
     {
         await using var store = _folder.Open();
         var page = await store.Capabilities.Listing!.ListAsync(0, 0, 10, default);
@@ -71,9 +82,6 @@ public sealed class OldEditTests : IDisposable
         await store.Capabilities.KeyNames!.ExpireAsync(page.UnlistedWithoutTtl!, store.NowMs + 1_000_000_000, default);
 
         await AssertListAsync(store, "1234");
-        Assert.EndsWith("format 7\n", await File.ReadAllTextAsync(Path.Combine(_folder.Data, "FORMAT")));
-        await store.BackupAsync(BackupPath, new Progress<BackupProgress>(), default);
-        Assert.Contains("0.4 and earlier", StoreBackup.FindVersionLimit(BackupPath));
     }
 
     private static async Task AssertListAsync(EmbeddedSessionStore store, string digits)

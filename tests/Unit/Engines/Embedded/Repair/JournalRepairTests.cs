@@ -60,9 +60,9 @@ public sealed class JournalRepairTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, FormatFile.WithJournal)]
-    [InlineData(300, FormatFile.ExtendedWithJournal)]
-    public async Task The_records_of_other_databases_are_found_behind_the_damage(int database, int format)
+    [InlineData(1)]
+    [InlineData(300)]
+    public async Task The_records_of_other_databases_are_found_behind_the_damage(int database)
     {
         await using (var store = _folder.Open())
         {
@@ -77,7 +77,7 @@ public sealed class JournalRepairTests : IDisposable
         Spoil(_folder.NewestLog(), 2 * Page);
         _folder.RepairRefused();
 
-        Assert.Equal(format, new FormatFile(_folder.Data).Read());
+        Assert.Equal(FormatFile.Newest, new FormatFile(_folder.Data).Read());
         await using var repaired = _folder.Open();
         Assert.Equal((s_value, null), (await repaired.Text(Key("kept", database)), await repaired.Text(Key("out", database))));
     }

@@ -40,10 +40,10 @@ public sealed class ObsoleteEntriesTests : IDisposable
         using (var database = Open(create: true))
         {
             using WriteBatch batch = new();
-            new MergeMark(1, 2).AddTo(batch);
+            new MergeMark(1).AddTo(batch);
             database.Write(batch);
             database.Flush();
-            new MergeMark(2, 2).AddTo(batch);
+            new MergeMark(2).AddTo(batch);
             database.Write(batch);
 
             Assert.True(database.TryRewrite(Assert.Single(database.ListFiles())));
