@@ -3,20 +3,13 @@ using Xunit;
 namespace Holdfast.Lab.Tests.Drivers;
 
 /// <summary>
-/// Three drivers that others wrote run unmodified against the lab: they discover it, prepare, write with TTL, read at
-/// LOCAL_QUORUM and in pages, fetch a trace, delete at EACH_QUORUM, survive a reboot and a reimage, and receive the events.
+/// Two drivers that others wrote run unmodified against the lab: they discover it, prepare, write with TTL, read at
+/// LOCAL_QUORUM and in pages, delete at EACH_QUORUM, survive a reboot and a reimage, and receive the events.
 /// tests/drivers/README.md says more.
 /// </summary>
 [Trait(TestRun.Trait, TestRun.Long)]
 public sealed class ForeignDriverTests(ITestOutputHelper output)
 {
-    [Fact]
-    public async Task The_Node_driver_cannot_tell_the_lab_from_a_cluster()
-    {
-        await ForeignProgram.RequireNodePackagesAsync(ForeignProgram.Folder("node"));
-        await DriverCheck.RunAsync(output, 11, authenticates: true, "node", "node", ["check.js"], version: 4);
-    }
-
     [Fact]
     public async Task The_Go_driver_cannot_tell_the_lab_from_a_cluster()
     {

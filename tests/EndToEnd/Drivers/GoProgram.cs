@@ -5,13 +5,13 @@ namespace Holdfast.Lab.Tests.Drivers;
 internal static class GoProgram
 {
     /// <returns>The program's path; whoever asked deletes it.</returns>
-    public static async Task<string> BuildAsync(string source, string tags = "")
+    public static async Task<string> BuildAsync(string source)
     {
         string name = $"holdfast-lab-{Path.GetFileNameWithoutExtension(source)}-{Environment.ProcessId}";
         string program = Path.Combine(Path.GetTempPath(), name);
         using CancellationTokenSource waiting = Eventually.CancelAtLimit();
         var result = await ForeignProgram.RunAsync(
-            ".", "go", ["build", "-tags", tags, "-o", program, Path.Combine(ForeignProgram.Folder("go"), source)], waiting.Token,
+            ".", "go", ["build", "-o", program, Path.Combine(ForeignProgram.Folder("go"), source)], waiting.Token,
             ("GO111MODULE", "off"), ("GOPATH", "/usr/share/gocode"), ("GOFLAGS", ""));
         ForeignProgram.Require(result is { Succeeded: true }, $"go build: {result?.Printed ?? "go is not installed"}");
         return program;

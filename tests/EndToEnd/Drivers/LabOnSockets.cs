@@ -27,6 +27,9 @@ internal sealed class LabOnSockets : IAsyncDisposable
 
     public IPEndPoint FirstNode => cluster.Nodes[0].Address;
 
+    /// <summary>The address of the node with this index, also before that node is added.</summary>
+    public string AddressOf(int index) => cluster.Options.AddressOf(index).Address.ToString();
+
     public static async Task<LabOnSockets> StartAsync(ulong seed, ClusterOptions options, double speed = 1)
     {
         // 127.20.0.0 to 127.219.255.0 are nobody's by default; the seed spreads tests that run side by side.

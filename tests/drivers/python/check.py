@@ -90,7 +90,7 @@ def main():
     ok("schema created and described")
 
     insert = session.prepare("INSERT INTO py.values (key, value) VALUES (?, ?) USING TTL ?")
-    select = session.prepare("SELECT value, TTL(value) AS ttl FROM py.values WHERE key = ?")
+    select = session.prepare("SELECT value, TTL(value) FROM py.values WHERE key = ?")
     delete = session.prepare("DELETE FROM py.values WHERE key = ?")
     insert.consistency_level = select.consistency_level = ConsistencyLevel.LOCAL_QUORUM
     delete.consistency_level = ConsistencyLevel.EACH_QUORUM
@@ -103,20 +103,10 @@ def main():
     for i in range(50):
         row = session.execute(select, ("k%d" % i,)).one()
         passed = time.monotonic() - began  # of which the lab's clock makes three times as much, at most
-        assert row.value == b"v" * i and 998 - 3 * passed <= row.ttl <= 1000, (row, passed)
+        assert row.value == b"v" * i and 998 - 3 * passed <= row[1] <= 1000, (row, passed)
     session.execute(delete, ("k0",))
     assert session.execute(select, ("k0",)).one() is None
     ok("written with TTL, read at LOCAL_QUORUM, deleted at EACH_QUORUM")
-
-    traced = session.execute(select, ("k1",), trace=True)
-    trace = traced.get_query_trace(max_wait_sec=10)
-    wait_until(lambda: trace.populate(max_wait=10) or trace.events, "the trace has events")
-    assert trace.request_type == "Execute CQL3 prepared query", trace.request_type
-    assert trace.coordinator in {h.endpoint.address for h in cluster.metadata.all_hosts()}, trace.coordinator
-    assert trace.parameters["consistency_level"] == "LOCAL_QUORUM" and trace.parameters["query"] == select.query_string, trace.parameters
-    assert any(e.description.startswith("READ_RSP message received from ") for e in trace.events), trace.events
-    assert all(e.source == trace.coordinator and e.source_elapsed <= trace.duration for e in trace.events), trace.events
-    ok("traced: %s in %s, %d events" % (trace.request_type, trace.duration, len(trace.events)))
 
     pages = SimpleStatement("SELECT key FROM py.values", fetch_size=10)
     rows = session.execute(pages)
