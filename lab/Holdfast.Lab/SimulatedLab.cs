@@ -39,7 +39,7 @@ internal sealed class SimulatedLab
     /// <summary>Which coordinator could serve what and when.</summary>
     public VerdictTimeline Verdicts { get; }
 
-    /// <summary>A fault as `lab fault` takes it: its kind, its nodes, its arguments as name=value.</summary>
+    /// <summary>A fault by its kind, its nodes and its arguments as name=value.</summary>
     public ActiveFault Fault(string kind, string nodes, params string[] arguments) => Faults.Apply(
         kind,
         nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries),

@@ -54,7 +54,7 @@ internal sealed class LabNodes : IAsyncDisposable
             Path.Combine(repository, "lab/Holdfast.Lab/bin/Release/net11.0/lab"),
             Path.Combine(folder, "lab.log"),
             "up", "--dc", $"{DataCenter}={nodes}", "--base", addresses[0],
-            "--port", port.ToString(CultureInfo.InvariantCulture), "--control", $"{addresses[0]}:0");
+            "--port", port.ToString(CultureInfo.InvariantCulture));
         var lab = new LabNodes(process, addresses, port);
         await process.WaitUntilListeningAsync(port, IPAddress.Parse(addresses[^1]));
         await lab.CreateSchemaAsync(Math.Min(nodes, 3));

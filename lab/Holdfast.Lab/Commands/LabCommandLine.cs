@@ -1,17 +1,16 @@
 using System.CommandLine;
-using Spectre.Console;
 
 namespace Holdfast.Lab.Commands;
 
-/// <summary>This folder: the command line. `lab up` runs a cluster, `lab run` plays a scenario, the others talk to a running lab.</summary>
+/// <summary>This folder: the command line. `lab up` runs a cluster for the benchmarks.</summary>
 internal static class LabCommandLine
 {
     private const int Mistaken = 2;
 
     /// <summary>Runs a command. Whatever is wrong with what was typed is one line and exit code 2.</summary>
-    public static async Task<int> RunAsync(IReadOnlyList<string> arguments, IAnsiConsole console, TextWriter error)
+    public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TextWriter error)
     {
-        var parsed = Build(console).Parse(arguments);
+        var parsed = Build().Parse(arguments);
         if (parsed.Errors.Count > 0 && arguments.Count > 0)
         {
             await error.WriteLineAsync($"lab: {parsed.Errors[^1].Message}").ConfigureAwait(false);
@@ -34,16 +33,9 @@ internal static class LabCommandLine
         }
     }
 
-    private static RootCommand Build(IAnsiConsole console) => new(
+    private static RootCommand Build() => new(
         "A test instrument: a cluster that speaks CQL on loopback and fails like a real one. Never a store.")
     {
-        UpCommand.Build(console),
-        RunCommand.Build(console),
-        FaultCommands.BuildKinds(console),
-        FaultCommands.BuildFault(console),
-        FaultCommands.BuildHeal(),
-        FaultCommands.BuildState(console),
-        VerdictCommand.Build(console),
-        FaultCommands.BuildBegin(),
+        UpCommand.Build(),
     };
 }

@@ -8,10 +8,6 @@ internal sealed class FaultBoard(LabCluster cluster)
     private readonly SortedDictionary<int, ActiveFault> active = [];
     private int lastId;
 
-    public event Action<ActiveFault>? Applied;
-
-    public event Action<ActiveFault>? Healed;
-
     public IEnumerable<ActiveFault> Active => active.Values;
 
     public ActiveFault Apply(string kind, IEnumerable<string> nodes, params (string Name, string Value)[] arguments) =>
@@ -27,7 +23,6 @@ internal sealed class FaultBoard(LabCluster cluster)
         var fault = new ActiveFault(++lastId, request, nodes, cluster.Scheduler.Now, heal);
         cluster.Trace($"fault {kind.Name}", fault.Id, nodes.Count > 0 ? nodes[0].Index : -1);
         active[fault.Id] = fault;
-        Applied?.Invoke(fault);
         if (ReferenceEquals(heal, FaultKind.NothingToHeal))
         {
             active.Remove(fault.Id);
@@ -51,7 +46,6 @@ internal sealed class FaultBoard(LabCluster cluster)
         cluster.Trace("heal", id);
         fault.Heal();
         cluster.Trace("healed", id);
-        Healed?.Invoke(fault);
         return true;
     }
 

@@ -1,6 +1,6 @@
 namespace Holdfast.Lab.Faults;
 
-/// <summary>Every kind of fault, in the order in which `lab faults` lists them.</summary>
+/// <summary>Every kind of fault.</summary>
 internal static class FaultCatalog
 {
     public static IReadOnlyList<FaultKind> All { get; } =

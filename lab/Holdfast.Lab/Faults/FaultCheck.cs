@@ -3,7 +3,7 @@ namespace Holdfast.Lab.Faults;
 
 /// <summary>
 /// Whether a fault can be understood: its kind, its nodes, its parameters and what they are given. Asked before anything is
-/// applied, whether the request was typed, posted, or stands in a scenario that runs later.
+/// applied.
 /// </summary>
 internal static class FaultCheck
 {
@@ -12,7 +12,7 @@ internal static class FaultCheck
     public static FaultKind Check(FaultRequest request, NodeNames names)
     {
         var kind = FaultCatalog.Find(request.Kind)
-            ?? throw new FaultRequestException($"no fault is called {request.Kind}; `lab faults` lists them");
+            ?? throw new FaultRequestException($"no fault is called {request.Kind}");
         if (request.Arguments.Keys.FirstOrDefault(a => a != "for" && kind.Parameters.All(p => p.Name != a)) is { } unknown)
         {
             throw new FaultRequestException(

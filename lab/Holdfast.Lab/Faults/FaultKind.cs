@@ -2,7 +2,7 @@ namespace Holdfast.Lab.Faults;
 
 /// <summary>
 /// This folder: everything that can go wrong, as data. A kind has a name, what it does, its parameters, and one function
-/// that applies it and returns what heals it. The command line, the control API and scenario files all speak this.
+/// that applies it and returns what heals it.
 /// </summary>
 /// <param name="Name">As it is written everywhere.</param>
 /// <param name="Summary">One line for a list.</param>

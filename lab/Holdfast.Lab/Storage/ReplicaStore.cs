@@ -110,27 +110,8 @@ internal sealed class ReplicaStore(CommitLogSync sync)
         return lost.Count;
     }
 
-    /// <summary>Everything as it is now, to be put back by <see cref="Restore"/>; cheap, since versions are immutable.</summary>
+    /// <summary>Everything as it is now; cheap, since versions are immutable.</summary>
     public StoreSnapshot TakeSnapshot() => new(tables.Select(t => (t.Key, t.Value.Copy())).ToList());
-
-    /// <summary>Makes this the content, synced: a backup restored, or a disk image put back.</summary>
-    public void Restore(StoreSnapshot snapshot, TimeSpan now)
-    {
-        tables.Clear();
-        foreach (var (id, table) in snapshot.Tables)
-        {
-            tables.Add(id, table.Copy());
-        }
-
-        unsynced.Sync(now);
-    }
-
-    /// <summary>Loses everything: a reimaged node.</summary>
-    public void Clear(TimeSpan now)
-    {
-        tables.Clear();
-        unsynced.Sync(now);
-    }
 }
 
 /// <summary>A store's content at one moment.</summary>

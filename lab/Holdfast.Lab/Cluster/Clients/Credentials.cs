@@ -11,13 +11,6 @@ internal sealed class Credentials(string user, string password)
 
     public string Password => password;
 
-    /// <summary>user:password.</summary>
-    public static Credentials Parse(string text)
-    {
-        var colon = text.IndexOf(':', StringComparison.Ordinal);
-        return colon > 0 ? new Credentials(text[..colon], text[(colon + 1)..]) : throw new FormatException("expected user:password");
-    }
-
     /// <summary>PasswordAuthenticator's one step: authorisation id, user, password, each after a zero byte but the first.</summary>
     public static Response Check(byte[]? token, Credentials? expected, TroubleList troubles)
     {

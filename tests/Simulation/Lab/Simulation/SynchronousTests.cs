@@ -11,7 +11,7 @@ public sealed class SynchronousTests
     private const BindingFlags All =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Handlers = ["Protocol", "Cql", "Storage", "Cluster", "Faults", "Workload", "Scenarios", "Transport.Memory"];
+    private static readonly string[] Handlers = ["Protocol", "Cql", "Storage", "Cluster", "Faults", "Workload", "Transport.Memory"];
 
     [Fact]
     public void Nothing_within_a_node_waits_or_shares_with_threads()

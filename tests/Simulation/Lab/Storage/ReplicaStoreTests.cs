@@ -86,22 +86,15 @@ public sealed class ReplicaStoreTests
     }
 
     [Fact]
-    public void A_snapshot_is_not_touched_by_later_writes_and_can_be_restored_twice()
+    public void A_snapshot_is_not_touched_by_later_writes()
     {
         var store = new ReplicaStore(CommitLogSync.Periodic);
         store.Apply(Write(1, timestamp: 1), At(1));
         var snapshot = store.TakeSnapshot();
-        for (int round = 0; round < 2; round++)
-        {
-            store.Apply(Write(1, timestamp: 9), At(2));
-            store.Apply(Write(2, timestamp: 9), At(2));
-            store.Restore(snapshot, At(3));
-            Assert.Equal(1, TimestampOf(store, 1));
-            Assert.Null(store.Read(Table, Key(2)));
-        }
-
-        store.Clear(At(4));
-        Assert.Equal(0, store.PartitionCount);
+        store.Apply(Write(1, timestamp: 9), At(2));
+        store.Apply(Write(2, timestamp: 9), At(2));
+        var partition = Assert.Single(Assert.Single(snapshot.Tables).Table.Scan());
+        Assert.Equal(1, partition.Rows[0].Cells[0].Timestamp);
     }
 
     [Fact]

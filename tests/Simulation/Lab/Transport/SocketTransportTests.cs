@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Lab.Cluster;
-using Holdfast.Lab.Commands;
 using Holdfast.Lab.Transport;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Holdfast.Lab.Tests.Transport;
@@ -102,8 +103,8 @@ public sealed class SocketTransportTests
     [InlineData("040000010700000000040000010700000000040000010700000000", "Unexpected message QUERY, expecting STARTUP or OPTIONS")]
     public async Task Bad_bytes_are_one_line_that_says_what_they_were(string bytes, string what)
     {
-        var feed = new LineFeed(TimeProvider.System);
-        await using (var lab = await SocketLab.StartAsync(logger: feed))
+        var log = new RecordingLogger();
+        await using (var lab = await SocketLab.StartAsync(logger: log))
         {
             using var socket = await lab.ConnectAsync(0, stop);
             await socket.SendAsync(Convert.FromHexString(bytes), stop);
@@ -111,7 +112,7 @@ public sealed class SocketTransportTests
             socket.Shutdown(SocketShutdown.Send);
         }
 
-        var line = Assert.Single(feed.TakeAll());
+        var line = Assert.Single(log.Lines);
         Assert.Contains("eqiad-1: 127.", line, StringComparison.Ordinal);
         Assert.Contains($" sent what is no request: {what}", line, StringComparison.Ordinal);
     }
@@ -205,5 +206,19 @@ public sealed class SocketTransportTests
         Assert.False(attempted.IsCompleted);
         await enough.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => attempted);
+    }
+
+    private sealed class RecordingLogger : ILogger
+    {
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Lines.Enqueue(formatter(state, exception));
     }
 }
