@@ -11,14 +11,6 @@ internal enum ConnectionPhase
 /// <summary>What a client may ask in each phase.</summary>
 internal static class ConnectionPhases
 {
-    /// <summary>As `system_views.clients` has it.</summary>
-    public static string CqlName(this ConnectionPhase phase) => phase switch
-    {
-        ConnectionPhase.Established => "established",
-        ConnectionPhase.Authentication => "authenticating",
-        _ => "ready",
-    };
-
     /// <exception cref="ProtocolViolation">Not now.</exception>
     public static void Check(this ConnectionPhase phase, Opcode opcode)
     {

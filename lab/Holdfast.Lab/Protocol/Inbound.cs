@@ -8,5 +8,4 @@ namespace Holdfast.Lab.Protocol;
 /// <param name="Request">The request, or null when it is refused.</param>
 /// <param name="Refusal">What to answer instead, or null.</param>
 /// <param name="IsFatal">Close the connection after the answer.</param>
-/// <param name="WantsTrace">The client asked for the request to be traced.</param>
-internal readonly record struct Inbound(short Stream, Request? Request, ErrorResponse? Refusal, bool IsFatal, bool WantsTrace);
+internal readonly record struct Inbound(short Stream, Request? Request, ErrorResponse? Refusal, bool IsFatal);

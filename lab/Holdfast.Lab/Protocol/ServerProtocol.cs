@@ -28,9 +28,6 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
     /// <summary>The client has started, and authenticated if it has to.</summary>
     public bool IsReady => phase == ConnectionPhase.Ready;
 
-    /// <summary>Where the client stands, as `system_views.clients` says it.</summary>
-    public string Stage => phase.CqlName();
-
     /// <summary>Since v5's STARTUP was answered, frames travel in segments with checksums.</summary>
     public bool IsSegmented => isSegmented;
 
@@ -75,15 +72,13 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
     /// <param name="stream">The request's; -1 for an event.</param>
     /// <param name="response">What.</param>
     /// <param name="warnings">What the client should be warned of.</param>
-    /// <param name="traceId">Under which id the request was traced.</param>
-    public void Write(
-        IBufferWriter<byte> output, short stream, Response response, IReadOnlyList<string>? warnings = null, Guid? traceId = null)
+    public void Write(IBufferWriter<byte> output, short stream, Response response, IReadOnlyList<string>? warnings = null)
     {
         int version = Version == 0 ? limits.VersionMax : Version;
         body.ResetWrittenCount();
         body.GetSpan(FrameHeader.Size);
         body.Advance(FrameHeader.Size);
-        var flags = WritePrefix(warnings, traceId);
+        var flags = WritePrefix(warnings);
         ResponseWriter.Write(body, response, version);
         int length = body.WrittenCount - FrameHeader.Size;
         var frame = System.Runtime.InteropServices.MemoryMarshal.AsMemory(body.WrittenMemory).Span;
@@ -100,16 +95,10 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
         Advance(response);
     }
 
-    private FrameFlags WritePrefix(IReadOnlyList<string>? warnings, Guid? traceId)
+    private FrameFlags WritePrefix(IReadOnlyList<string>? warnings)
     {
         BodyWriter writer = new(body);
         var flags = FrameFlags.None;
-        if (traceId is { } id)
-        {
-            flags |= FrameFlags.Tracing;
-            writer.Raw(id.ToByteArray(bigEndian: true));
-        }
-
         if (warnings is { Count: > 0 })
         {
             flags |= FrameFlags.Warning;
@@ -240,15 +229,20 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
                 throw new ProtocolViolation("Received a compressed frame, but no compression was agreed upon");
             }
 
+            if (header.Flags.HasFlag(FrameFlags.Tracing))
+            {
+                throw new ProtocolViolation("Tracing is not part of the lab");
+            }
+
             phase.Check(header.Opcode);
             var request = RequestReader.Read(header.Opcode, Version, header.Flags, bytes);
             CheckStartup(request);
-            return new Inbound(header.Stream, request, null, IsFatal: false, header.Flags.HasFlag(FrameFlags.Tracing));
+            return new Inbound(header.Stream, request, null, IsFatal: false);
         }
         catch (ProtocolViolation violation)
         {
             var refusal = new ErrorResponse(violation.Code, violation.Message);
-            return new Inbound(header.Stream, null, refusal, IsFatal: false, WantsTrace: false);
+            return new Inbound(header.Stream, null, refusal, IsFatal: false);
         }
     }
 
@@ -282,7 +276,7 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
         Version = skipping.Header.Version;
         var refusal = new ErrorResponse(
             ErrorCode.Invalid, $"Request is too big: length {skipping.Length} exceeds maximum allowed length {limits.FrameMax}.");
-        inbound = new Inbound(skipping.Header.Stream, null, refusal, IsFatal: false, WantsTrace: false);
+        inbound = new Inbound(skipping.Header.Stream, null, refusal, IsFatal: false);
         skipping = null;
         return true;
     }
@@ -290,6 +284,6 @@ internal sealed class ServerProtocol(ProtocolLimits limits)
     private Inbound Fatal(short stream, ErrorCode code, string message)
     {
         isOver = true;
-        return new Inbound(stream, null, new ErrorResponse(code, message), IsFatal: true, WantsTrace: false);
+        return new Inbound(stream, null, new ErrorResponse(code, message), IsFatal: true);
     }
 }

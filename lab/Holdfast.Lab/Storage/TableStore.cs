@@ -1,27 +1,19 @@
 namespace Holdfast.Lab.Storage;
 
-/// <summary>One table's partitions at one replica: all of them, or the newest so many.</summary>
+/// <summary>One table's partitions at one replica.</summary>
 internal sealed class TableStore
 {
     private readonly Dictionary<PartitionKey, PartitionData> partitions;
-    private readonly int? newest;
-    private readonly Queue<PartitionKey> arrivals;
 
     /// <summary>Keys in the order of the ring; null until somebody scans, and after a key came or went.</summary>
     private PartitionKey[]? ordered;
 
-    /// <param name="newest">How many are kept; null for all.</param>
-    public TableStore(int? newest = null)
-        : this([], newest, [])
+    public TableStore()
+        : this([])
     {
     }
 
-    private TableStore(Dictionary<PartitionKey, PartitionData> partitions, int? newest, Queue<PartitionKey> arrivals)
-    {
-        this.partitions = partitions;
-        this.newest = newest;
-        this.arrivals = arrivals;
-    }
+    private TableStore(Dictionary<PartitionKey, PartitionData> partitions) => this.partitions = partitions;
 
     public int Count => partitions.Count;
 
@@ -36,7 +28,6 @@ internal sealed class TableStore
             if (!wasThere)
             {
                 ordered = null;
-                MakeRoomFor(key);
             }
         }
         else if (wasThere)
@@ -53,19 +44,5 @@ internal sealed class TableStore
         return ordered.Select(key => partitions[key]);
     }
 
-    public TableStore Copy() => new(new Dictionary<PartitionKey, PartitionData>(partitions), newest, new Queue<PartitionKey>(arrivals));
-
-    private void MakeRoomFor(PartitionKey key)
-    {
-        if (newest is not { } most)
-        {
-            return;
-        }
-
-        arrivals.Enqueue(key);
-        while (arrivals.Count > most)
-        {
-            partitions.Remove(arrivals.Dequeue());
-        }
-    }
+    public TableStore Copy() => new(new Dictionary<PartitionKey, PartitionData>(partitions));
 }

@@ -24,19 +24,19 @@ internal sealed class AnswerChannel(
         }
     }
 
-    public void Send(short stream, Response response, Guid? traceId = null)
+    public void Send(short stream, Response response)
     {
         if (process.Node.Troubles.None)
         {
-            Write(stream, response, traceId);
+            Write(stream, response);
             channel.Send(output.WrittenMemory);
             return;
         }
 
-        SendInTrouble(stream, response, traceId, process.Node.Troubles);
+        SendInTrouble(stream, response, process.Node.Troubles);
     }
 
-    private void SendInTrouble(short stream, Response response, Guid? traceId, TroubleList troubles)
+    private void SendInTrouble(short stream, Response response, TroubleList troubles)
     {
         if (troubles.Any(t => t.HalfOpen))
         {
@@ -55,14 +55,14 @@ internal sealed class AnswerChannel(
         {
             process.Life.After(late.AnswersLateBy, () =>
             {
-                Write(stream, response, traceId);
+                Write(stream, response);
                 channel.Send(output.WrittenMemory);
             });
             return;
         }
 
         var isChecked = protocol.IsSegmented; // the answer that opens v5's segments is itself in none
-        Write(stream, response, traceId);
+        Write(stream, response);
         if (isChecked && randomness.Chance(troubles.Share(t => t.CorruptShare)))
         {
             MemoryMarshal.AsMemory(output.WrittenMemory).Span[randomness.Next(output.WrittenCount)] ^= 0x10;
@@ -78,10 +78,10 @@ internal sealed class AnswerChannel(
         channel.Send(output.WrittenMemory);
     }
 
-    private void Write(short stream, Response response, Guid? traceId)
+    private void Write(short stream, Response response)
     {
         output.ResetWrittenCount();
         var warns = response is VoidResponse && process.Node.Troubles.Any(t => t.WarnsOfDisk);
-        protocol.Write(output, stream, response, warns ? DiskWarning : null, traceId);
+        protocol.Write(output, stream, response, warns ? DiskWarning : null);
     }
 }

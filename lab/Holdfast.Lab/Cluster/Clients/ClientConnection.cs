@@ -1,5 +1,3 @@
-using Holdfast.Lab.Cluster.Coordination;
-using Holdfast.Lab.Cql.SystemTables;
 using Holdfast.Lab.Protocol;
 using Holdfast.Lab.Protocol.Requests;
 using Holdfast.Lab.Protocol.Responses;
@@ -16,7 +14,6 @@ internal sealed class ClientConnection
     private readonly ClientSession session;
     private bool isOver;
     private bool wasMisread;
-    private long requests;
 
     public ClientConnection(ClientServer server, IClientChannel channel)
     {
@@ -26,10 +23,6 @@ internal sealed class ClientConnection
         answers = new AnswerChannel(server.Process, channel, protocol, server.Randomness, CloseWith);
         session = new ClientSession(server);
     }
-
-    /// <summary>As `system_views.clients` tells of it.</summary>
-    public ClientIdentity Identity => new(
-        channel.Remote, protocol.Stage, session.DriverName, session.DriverVersion, protocol.Version, requests, session.User, channel.IsEncrypted);
 
     /// <summary>Bytes of the client. While the process is paused they wait, as in a socket's buffer.</summary>
     public void Receive(ReadOnlySpan<byte> bytes)
@@ -88,7 +81,7 @@ internal sealed class ClientConnection
         {
             if (inbound.Request is { } request)
             {
-                Handle(inbound.Stream, request, inbound.WantsTrace);
+                Handle(inbound.Stream, request);
             }
             else
             {
@@ -113,54 +106,29 @@ internal sealed class ClientConnection
         }
     }
 
-    private void Handle(short stream, Request request, bool wantsTrace)
+    private void Handle(short stream, Request request)
     {
-        requests++;
         if (request is not (QueryRequest or ExecuteRequest or PrepareRequest or BatchRequest))
         {
             answers.Send(stream, session.Control(request));
             return;
         }
 
-        var traced = wantsTrace ? Trace(request) : null;
         server.Process.Gate.Enter(
             () => session.FactsOf(request),
-            left => Execute(request, traced?.Trace, (response, error) =>
+            left => session.Execute(request, (response, error) =>
             {
                 left(error);
-                Answer(stream, response, traced);
+                Answer(stream, response);
             }),
-            refusal => Answer(stream, ErrorTranslation.ToResponse(refusal, server.Process), traced));
+            refusal => Answer(stream, ErrorTranslation.ToResponse(refusal, server.Process)));
     }
 
-    private TracedRequest Trace(Request request)
+    private void Answer(short stream, Response response)
     {
-        var process = server.Process;
-        return TracedRequest.Of(request, new RequestTrace(server.NextTraceId(), process.Life.Now, process.Node.UtcNow), server);
-    }
-
-    private void Execute(Request request, RequestTrace? trace, Action<Response, RequestError?> answer)
-    {
-        if (trace is null)
-        {
-            session.Execute(request, answer);
-        }
-        else
-        {
-            server.Process.Coordinator.Traces.While(trace, () => session.Execute(request, answer));
-        }
-    }
-
-    private void Answer(short stream, Response response, TracedRequest? traced)
-    {
-        if (traced is not null)
-        {
-            server.Traces.Write(traced, response, channel.Remote);
-        }
-
         if (!isOver)
         {
-            answers.Send(stream, response, traced?.Trace.Id);
+            answers.Send(stream, response);
         }
     }
 

@@ -1,6 +1,4 @@
 using Holdfast.Lab.Cql.Planning;
-using Holdfast.Lab.Cql.SystemTables;
-using Holdfast.Lab.Cql.Types;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Lab.Cluster.Clients;
@@ -25,7 +23,6 @@ internal sealed class ClientServer
         Options = options;
         Randomness = randomness;
         Executor = new PlanExecutor(process);
-        Traces = new TraceWriter(process, this);
         process.Events.Raised += Tell;
     }
 
@@ -35,13 +32,9 @@ internal sealed class ClientServer
 
     public PlanExecutor Executor { get; }
 
-    public TraceWriter Traces { get; }
-
     public NodeProcess Process => process;
 
     public int Connections => connections.Count;
-
-    public IEnumerable<ClientIdentity> Identities => connections.Select(c => c.Identity);
 
     /// <summary>Null when the node takes no clients: the channel is to be reset.</summary>
     public ClientConnection? Accept(IClientChannel channel)
@@ -108,9 +101,6 @@ internal sealed class ClientServer
     /// <summary>For writes whose client gave none: this node's clock, never the same twice.</summary>
     public long NextTimestamp() =>
         lastTimestamp = Math.Max(lastTimestamp + 1, (process.Node.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
-
-    /// <summary>A version 1 UUID, as Cassandra gives a traced request.</summary>
-    public Guid NextTraceId() => new(TimeUuid.Of(NextTimestamp() * 10, process.Node.Index), bigEndian: true);
 
     private void Tell(ClientEvent what)
     {

@@ -13,13 +13,6 @@ internal sealed class ClientSession(ClientServer server)
     private readonly SortedSet<string> events = new(StringComparer.Ordinal);
     private string? keyspace;
 
-    /// <summary>As the driver called itself; null when it did not.</summary>
-    public string? DriverName { get; private set; }
-
-    public string? DriverVersion { get; private set; }
-
-    public string User { get; private set; } = "anonymous";
-
     /// <summary>Requests about the connection itself.</summary>
     public Response Control(Request request) => request switch
     {
@@ -30,8 +23,8 @@ internal sealed class ClientSession(ClientServer server)
             new("PROTOCOL_VERSIONS", [.. Enumerable.Range(
                 ProtocolLimits.VersionMin, server.Options.Protocol.VersionMax - ProtocolLimits.VersionMin + 1).Select(v => $"{v}/v{v}")]),
         ]),
-        StartupRequest startup => Start(startup),
-        AuthResponseRequest auth => Authenticate(auth),
+        StartupRequest => Start(),
+        AuthResponseRequest auth => Credentials.Check(auth.Token, server.Options.Credentials, server.Process.Node.Troubles),
         RegisterRequest register => Register(register),
         _ => new ErrorResponse(ErrorCode.ProtocolError, $"Unexpected {request.Opcode}"),
     };
@@ -102,25 +95,9 @@ internal sealed class ClientSession(ClientServer server)
         }
     }
 
-    private Response Start(StartupRequest startup)
-    {
-        DriverName = startup.Options.GetValueOrDefault("DRIVER_NAME");
-        DriverVersion = startup.Options.GetValueOrDefault("DRIVER_VERSION");
-        return server.Options.Credentials is null
-            ? new ReadyResponse()
-            : new AuthenticateResponse("org.apache.cassandra.auth.PasswordAuthenticator");
-    }
-
-    private Response Authenticate(AuthResponseRequest auth)
-    {
-        var answer = Credentials.Check(auth.Token, server.Options.Credentials, server.Process.Node.Troubles);
-        if (answer is AuthSuccessResponse && server.Options.Credentials is { } expected)
-        {
-            User = expected.User;
-        }
-
-        return answer;
-    }
+    private Response Start() => server.Options.Credentials is null
+        ? new ReadyResponse()
+        : new AuthenticateResponse("org.apache.cassandra.auth.PasswordAuthenticator");
 
     private ReadyResponse Register(RegisterRequest register)
     {

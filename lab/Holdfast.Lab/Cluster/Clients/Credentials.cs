@@ -7,10 +7,6 @@ namespace Holdfast.Lab.Cluster.Clients;
 /// <summary>The one user of a lab with authentication. Never printed.</summary>
 internal sealed class Credentials(string user, string password)
 {
-    public string User => user;
-
-    public string Password => password;
-
     /// <summary>PasswordAuthenticator's one step: authorisation id, user, password, each after a zero byte but the first.</summary>
     public static Response Check(byte[]? token, Credentials? expected, TroubleList troubles)
     {

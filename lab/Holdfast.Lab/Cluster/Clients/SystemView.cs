@@ -17,7 +17,7 @@ internal static class SystemView
             .Select(p => Identity(process.NodeOf(p.Key), p.Value.Info, options));
         return new NodeView(
             options.Name, Identity(process.Node, self.Info, options), [.. peers], options.Profile, (int)self.Generation, process.Node.Disk.HasJoined,
-            [.. process.Clients.Identities], options.Timeouts.HintWindow) { DiskWarnPercentage = options.DiskWarnPercentage };
+            options.Timeouts.HintWindow) { DiskWarnPercentage = options.DiskWarnPercentage };
     }
 
     private static NodeIdentity Identity(Node node, EndpointInfo info, ClusterOptions options) => new(

@@ -30,12 +30,9 @@ internal sealed class Coordinator : ReadOperation.IAsker
         writes = new(life, timeouts.Write, Expire, w => w.IsOver);
         reads = new(life, timeouts.Read, Expire, r => r.IsOver);
         speculations = new(life, timeouts.SpeculateAfter, r => r.Speculate(), r => r.IsOver);
-        Traces = new OperationTraces(process);
     }
 
     public int InFlight => operations.Count;
-
-    public OperationTraces Traces { get; }
 
     /// <summary>With a ballot it is the commit of a transaction, which goes straight to each replica.</summary>
     public void Write(
@@ -230,7 +227,6 @@ internal sealed class Coordinator : ReadOperation.IAsker
             return; // its time had run out
         }
 
-        Traces.Received(from, response);
         var told = operation is WriteOperation { Succeeded: true };
         operation.Respond(from, response);
         if (response is MutationResponse && operation is WriteOperation { Succeeded: true } write)
@@ -265,23 +261,11 @@ internal sealed class Coordinator : ReadOperation.IAsker
         }
     }
 
-    private void Begin(IReplicaOperation operation)
-    {
-        operations[operation.Id] = operation;
-        Traces.Begin(operation.Id);
-    }
+    private void Begin(IReplicaOperation operation) => operations[operation.Id] = operation;
 
-    private void End(long operation)
-    {
-        operations.Remove(operation);
-        Traces.End(operation);
-    }
+    private void End(long operation) => operations.Remove(operation);
 
-    private void Send(int node, ReplicaRequest request)
-    {
-        Traces.Sent(node, request);
-        process.Send(node, request);
-    }
+    private void Send(int node, ReplicaRequest request) => process.Send(node, request);
 
     private string DatacenterOf(int node) => process.DatacenterOf(node);
 

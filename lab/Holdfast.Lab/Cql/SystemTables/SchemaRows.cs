@@ -3,7 +3,7 @@ using Holdfast.Lab.Cql.Types;
 
 namespace Holdfast.Lab.Cql.SystemTables;
 
-/// <summary>The schema as rows of <c>system_schema</c> and <c>system_virtual_schema</c>.</summary>
+/// <summary>The schema as rows of <c>system_schema</c>.</summary>
 internal static class SchemaRows
 {
     public static IEnumerable<SystemRow> Stored(string table, SchemaState schema)
@@ -13,21 +13,6 @@ internal static class SchemaRows
         {
             "keyspaces" => keyspaces.Select(Keyspace),
             "tables" => keyspaces.SelectMany(k => k.Tables.Values).Select(Table),
-            "columns" => keyspaces.SelectMany(k => k.Tables.Values).SelectMany(Columns),
-            _ => [],
-        };
-    }
-
-    public static IEnumerable<SystemRow> Virtual(string table, SchemaState schema)
-    {
-        var keyspaces = schema.Keyspaces.Where(k => k.IsVirtual);
-        return table switch
-        {
-            "keyspaces" => keyspaces.Select(k => new SystemRow(("keyspace_name", CqlValue.Text(k.Name)))),
-            "tables" => keyspaces.SelectMany(k => k.Tables.Values).Select(t => new SystemRow(
-                ("keyspace_name", CqlValue.Text(t.Keyspace)),
-                ("table_name", CqlValue.Text(t.Name)),
-                ("comment", CqlValue.Text(t.Parameters.Comment)))),
             "columns" => keyspaces.SelectMany(k => k.Tables.Values).SelectMany(Columns),
             _ => [],
         };

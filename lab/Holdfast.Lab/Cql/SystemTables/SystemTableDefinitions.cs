@@ -4,8 +4,8 @@ using Holdfast.Lab.Cql.Syntax;
 namespace Holdfast.Lab.Cql.SystemTables;
 
 /// <summary>
-/// The system tables of Cassandra 4.0 that drivers read (db/SystemKeyspace.java, schema/SchemaKeyspace.java,
-/// db/virtual/VirtualSchemaKeyspace.java, tracing/TraceKeyspace.java), with the columns they have there, written in the language itself.
+/// The system tables of Cassandra 4.0 that drivers read (db/SystemKeyspace.java, schema/SchemaKeyspace.java),
+/// with the columns they have there, written in the language itself.
 /// </summary>
 internal static class SystemTableDefinitions
 {
@@ -32,8 +32,6 @@ internal static class SystemTableDefinitions
         "CREATE TABLE system_schema.columns (keyspace_name text, table_name text, column_name text, clustering_order text, "
             + "column_name_bytes blob, kind text, position int, type text, "
             + "PRIMARY KEY (keyspace_name, table_name, column_name))",
-        "CREATE TABLE system_schema.dropped_columns (keyspace_name text, table_name text, column_name text, "
-            + "dropped_time timestamp, kind text, type text, PRIMARY KEY (keyspace_name, table_name, column_name))",
         "CREATE TABLE system_schema.triggers (keyspace_name text, table_name text, trigger_name text, "
             + "options frozen<map<text, text>>, PRIMARY KEY (keyspace_name, table_name, trigger_name))",
         "CREATE TABLE system_schema.views (keyspace_name text, view_name text, additional_write_policy text, "
@@ -53,20 +51,7 @@ internal static class SystemTableDefinitions
         "CREATE TABLE system_schema.aggregates (keyspace_name text, aggregate_name text, argument_types frozen<list<text>>, "
             + "final_func text, initcond text, return_type text, state_func text, state_type text, "
             + "PRIMARY KEY (keyspace_name, aggregate_name, argument_types))",
-        "CREATE TABLE system_virtual_schema.keyspaces (keyspace_name text PRIMARY KEY)",
-        "CREATE TABLE system_virtual_schema.tables (keyspace_name text, table_name text, comment text, "
-            + "PRIMARY KEY (keyspace_name, table_name))",
-        "CREATE TABLE system_virtual_schema.columns (keyspace_name text, table_name text, column_name text, "
-            + "clustering_order text, column_name_bytes blob, kind text, position int, type text, "
-            + "PRIMARY KEY (keyspace_name, table_name, column_name))",
-        "CREATE TABLE system_views.clients (address inet, port int, connection_stage text, driver_name text, "
-            + "driver_version text, hostname text, protocol_version int, request_count bigint, ssl_cipher_suite text, "
-            + "ssl_enabled boolean, ssl_protocol text, username text, PRIMARY KEY (address, port))",
         "CREATE TABLE system_views.settings (name text PRIMARY KEY, value text)",
-        "CREATE TABLE system_traces.sessions (session_id uuid PRIMARY KEY, client inet, command text, coordinator inet, "
-            + "coordinator_port int, duration int, parameters map<text, text>, request text, started_at timestamp)",
-        "CREATE TABLE system_traces.events (session_id uuid, event_id timeuuid, activity text, source inet, source_elapsed int, "
-            + "source_port int, thread text, PRIMARY KEY (session_id, event_id))",
     ];
 
     private static readonly List<TableMetadata> Tables = [.. Definitions.Select(Build)];

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Xunit;
 
 namespace Holdfast.Lab.Tests.Cluster;
@@ -7,7 +6,6 @@ namespace Holdfast.Lab.Tests.Cluster;
 public sealed class FrameFlagTests
 {
     private const byte Query = 0x07;
-    private const byte Options = 0x05;
     private const byte Tracing = 0x02;
     private const byte CustomPayload = 0x04;
     private const byte Warning = 0x08;
@@ -15,30 +13,10 @@ public sealed class FrameFlagTests
 
     private readonly FrameLab lab = new();
 
-    [Theory]
-    [InlineData(4, "SELECT value FROM s.t WHERE key = 'a'", FrameLab.Result)]
-    [InlineData(5, "SELECT value FROM s.t WHERE key = 'a'", FrameLab.Result)]
-    [InlineData(4, "SELECT value FROM s.nowhere", FrameLab.Error)]
-    public void A_traced_request_gets_the_id_of_its_trace_before_its_answer(byte version, string statement, int opcode)
-    {
-        var client = lab.Connected(0, version);
-        var plain = lab.Ask(client, client.Query(statement), opcode);
-        var traced = Traced();
-        Assert.Equal((0, Tracing), (plain.Flags, traced.Flags));
-        Assert.Equal(plain.Body, traced.Body[16..]);
-        Assert.Equal(1, traced.Body[6] >> 4); // a UUID of version 1, of this moment
-        var time = (BinaryPrimitives.ReadUInt16BigEndian(traced.Body.AsSpan(6)) & 0x0FFFL) << 48
-            | ((long)BinaryPrimitives.ReadUInt16BigEndian(traced.Body.AsSpan(4)) << 32) | BinaryPrimitives.ReadUInt32BigEndian(traced.Body);
-        var at = new DateTime(1582, 10, 15, 0, 0, 0, DateTimeKind.Utc).AddTicks(time);
-        Assert.InRange(lab.Cluster[0].UtcNow.UtcDateTime - at, TimeSpan.FromMilliseconds(-1), TimeSpan.FromSeconds(1));
-        Assert.NotEqual(traced.Body[..16], Traced().Body[..16]);
-
-        WireClient.Frame Traced() => lab.Ask(client, client.Ask(Query, client.QueryBody(statement), Tracing), opcode);
-    }
-
     [Fact]
-    public void What_is_not_executed_is_not_traced() =>
-        Assert.Equal(0, lab.Ask(lab.Client, lab.Client.Ask(Options, [], Tracing)).Flags);
+    public void A_request_for_a_trace_is_refused() => Assert.Equal(
+        "Tracing is not part of the lab",
+        lab.Ask(lab.Client.Ask(Query, lab.Client.QueryBody("SELECT value FROM s.t"), Tracing), FrameLab.Error).Message);
 
     [Fact]
     public void A_custom_payload_is_skipped_and_the_other_flags_are_ignored()

@@ -132,20 +132,6 @@ public sealed class ServiceFaultFramesTests
         Assert.Equal(0x000A, Asked(client, client.QueryPage("SELECT key FROM s.t", 10, [1, 2, 3])).Code);
     }
 
-    [Fact]
-    public void Who_is_connected_can_be_read()
-    {
-        var (one, other) = (Started(), new WireClient(lab[0]) { Version = 5 });
-        lab.Run(0.01);
-        other.Ask(0x01, [0, 2, 0, 11, .. "CQL_VERSION"u8, 0, 5, .. "3.0.0"u8, 0, 11, .. "DRIVER_NAME"u8, 0, 5, .. "gocql"u8]);
-        Asked(one, one.Query(Local, 1));
-        var rows = Asked(one, one.Query(
-            "SELECT connection_stage, driver_name, protocol_version, request_count, username FROM system_views.clients", 1)).Printable;
-        Assert.Contains("gocql\0\0\0\u0004\0\0\0\u0005\0\0\0\b\0\0\0\0\0\0\0\u0001\0\0\0\tanonymous", rows, StringComparison.Ordinal);
-        Assert.Contains("\u00FF\u00FF\u00FF\u00FF\0\0\0\u0004\0\0\0\u0004\0\0\0\b\0\0\0\0\0\0\0\u0003\0\0\0\tanonymous", rows, StringComparison.Ordinal);
-        Assert.Contains("\0\0\0\u0002\0\0\0\u0005ready", rows, StringComparison.Ordinal); // two rows
-    }
-
     private WireClient Started(int node = 0)
     {
         var client = new WireClient(lab[node]);

@@ -74,9 +74,8 @@ public sealed class RequestTests
             wire.Receive("04 00 0001 0b 00000011 | 0001 000d 5354415455535f4348414e4745").Single().Request);
         Assert.Equal(["STATUS_CHANGE"], register.EventTypes);
         Assert.IsType<OptionsRequest>(wire.Receive("04 00 0001 05 00000000").Single().Request);
-        var inbound = wire.Receive("04 06 0001 09 0000000f | 0001 0001 6b 00000001 00 | 00000001 53").Single();
+        var inbound = wire.Receive("04 04 0001 09 0000000f | 0001 0001 6b 00000001 00 | 00000001 53").Single();
         Assert.Equal("S", Assert.IsType<PrepareRequest>(inbound.Request).Query);
-        Assert.True(inbound.WantsTrace);
     }
 
     [Fact]

@@ -21,12 +21,11 @@ public sealed class ResponseTests
     }
 
     [Fact]
-    public void Warnings_and_a_trace_id_come_before_the_body()
+    public void Warnings_come_before_the_body()
     {
-        Guid trace = new("00112233-4455-6677-8899-aabbccddeeff");
         Assert.Equal(
-            Wire.Hex("84 0a 0001 02 00000015 | 00112233445566778899aabbccddeeff | 0001 0001 77"),
-            Convert.ToHexStringLower(Wire.Ready(4).Send(1, new ReadyResponse(), ["w"], trace)));
+            Wire.Hex("84 08 0001 02 00000005 | 0001 0001 77"),
+            Convert.ToHexStringLower(Wire.Ready(4).Send(1, new ReadyResponse(), ["w"])));
     }
 
     [Fact]

@@ -36,10 +36,10 @@ internal sealed class Wire(int versionMax = 5, int? frameMax = null)
         return inbound;
     }
 
-    public byte[] Send(short stream, Response response, IReadOnlyList<string>? warnings = null, Guid? traceId = null)
+    public byte[] Send(short stream, Response response, IReadOnlyList<string>? warnings = null)
     {
         ArrayBufferWriter<byte> output = new();
-        Protocol.Write(output, stream, response, warnings, traceId);
+        Protocol.Write(output, stream, response, warnings);
         return output.WrittenSpan.ToArray();
     }
 

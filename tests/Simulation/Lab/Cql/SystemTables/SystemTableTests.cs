@@ -18,7 +18,7 @@ public sealed class SystemTableTests
 
     private static readonly NodeView View = new(
         "lab", Node(1), [Node(2), Node(3)], ServerProfile.Cassandra40, GossipGeneration: 1_700_000_000, IsBootstrapped: true,
-        [new ClientIdentity(new IPEndPoint(IPAddress.Loopback, 40_001), "ready", "gocql", null, 4, 7, "anonymous", IsEncrypted: false)], TimeSpan.FromHours(3));
+        TimeSpan.FromHours(3));
 
     [Theory]
     [InlineData("SELECT * FROM system.local WHERE key='local'", 1)]
@@ -34,15 +34,10 @@ public sealed class SystemTableTests
     [InlineData("SELECT * FROM system_schema.columns WHERE keyspace_name = 'kask' AND table_name = 'events'", 4)]
     [InlineData("SELECT * FROM system_schema.types WHERE keyspace_name = 'kask'", 0)]
     [InlineData("SELECT * FROM system_schema.functions", 0)]
-    [InlineData("SELECT * FROM system_views.clients", 1)]
-    [InlineData("SELECT driver_name, request_count FROM system_views.clients WHERE address = '127.0.0.1' AND port = 40001", 1)]
-    [InlineData("SELECT * FROM system_views.clients WHERE address = '127.0.0.2'", 0)]
     [InlineData("SELECT * FROM system_schema.aggregates", 0)]
     [InlineData("SELECT * FROM system_schema.views", 0)]
     [InlineData("SELECT * FROM system_schema.indexes", 0)]
     [InlineData("SELECT * FROM system_schema.triggers", 0)]
-    [InlineData("SELECT * FROM system_schema.dropped_columns", 0)]
-    [InlineData("SELECT * FROM system_virtual_schema.keyspaces", 2)]
     [InlineData("SELECT count(*) FROM system.peers", 1)]
     public void A_driver_s_question_has_as_many_rows_as_a_node_would_answer(string query, int rows) =>
         Assert.Equal(rows, Ask(query).Rows.Count);
@@ -50,7 +45,7 @@ public sealed class SystemTableTests
     [Fact]
     public void Every_value_of_every_system_table_is_one_of_its_column_s_type()
     {
-        foreach (var table in SystemKeyspaces.All.Where(k => !SystemKeyspaces.IsKeptByReplicas(k.Name)).SelectMany(k => k.Tables.Values))
+        foreach (var table in SystemKeyspaces.All.SelectMany(k => k.Tables.Values))
         {
             var result = Ask($"SELECT * FROM {table.Keyspace}.{table.Name}");
             foreach (var row in result.Rows)
