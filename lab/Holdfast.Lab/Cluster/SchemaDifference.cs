@@ -23,7 +23,7 @@ internal static class SchemaDifference
             {
                 yield return new SchemaEvent("CREATED", keyspace.Name, null);
             }
-            else if (old.Replication != keyspace.Replication || old.DurableWrites != keyspace.DurableWrites)
+            else if (old.Replication != keyspace.Replication)
             {
                 yield return new SchemaEvent("UPDATED", keyspace.Name, null);
             }

@@ -31,16 +31,9 @@ internal sealed class SchemaSync
         _ => Replication.Simple(Math.Max(1, nodes)),
     };
 
-    public static string Name(SchemaChangeKind kind) => kind switch
-    {
-        SchemaChangeKind.Created => "CREATED",
-        SchemaChangeKind.Updated => "UPDATED",
-        _ => "DROPPED",
-    };
-
     /// <summary>How long after a delete its table may forget it; Cassandra's default for a table that is not known.</summary>
     public TimeSpan GraceOf(Guid table) => TimeSpan.FromSeconds(Current.Keyspaces
-        .SelectMany(k => k.Tables.Values).FirstOrDefault(t => t.Id == table)?.Parameters.GcGraceSeconds ?? TableParameters.Default.GcGraceSeconds);
+        .SelectMany(k => k.Tables.Values).FirstOrDefault(t => t.Id == table)?.GraceSeconds ?? TableMetadata.DefaultGraceSeconds);
 
     /// <summary>Null when there was nothing to change.</summary>
     public SchemaChange? Apply(Statement statement, string? usedKeyspace)

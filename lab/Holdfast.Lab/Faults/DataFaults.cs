@@ -31,7 +31,7 @@ internal static class DataFaults
     {
         foreach (var table in node.Disk.Schema.State.Keyspaces.SelectMany(k => k.Tables.Values))
         {
-            node.Disk.Store.Purge(table.Id, node.UtcNow.ToUnixTimeSeconds(), table.Parameters.GcGraceSeconds);
+            node.Disk.Store.Purge(table.Id, node.UtcNow.ToUnixTimeSeconds(), table.GraceSeconds);
         }
     });
 

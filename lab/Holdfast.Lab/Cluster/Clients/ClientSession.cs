@@ -134,14 +134,11 @@ internal sealed class ClientSession(ClientServer server)
     private void Run(
         PreparedStatement statement, QueryParameters parameters, byte[]? knownMetadata, Action<Response, RequestError?> answer)
     {
-        var values = parameters.Names is { } names
-            ? statement.Variables.Order([.. names.Zip(parameters.Values)])
-            : parameters.Values;
         var timestamp = server.NextTimestamp();
         var now = parameters.NowInSeconds is { } seconds
             ? seconds * 1_000_000L
             : (server.Process.Node.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        var context = new BindContext(values, now, parameters.Timestamp ?? timestamp, server.Options.Profile, server.Process.Node.Index);
+        var context = new BindContext(parameters.Values, now, parameters.Timestamp ?? timestamp, server.Options.Profile, server.Process.Node.Index);
         var plan = statement.Bind(context);
         if (plan is UsePlan use)
         {

@@ -78,61 +78,26 @@ internal sealed class PlanExecutor(NodeProcess process)
         ReadPlan plan, ConsistencyLevel level, long nowSeconds, RowPresentation presentation, Action<Response, RequestError?> answer)
     {
         var replication = ReplicationOf(plan.Table.Keyspace);
-        if (plan.Keys is not { } keys)
+        if (plan.Key is not { } key)
         {
             process.Coordinator.Scan(plan.Table.Id, replication, level, Finish);
             return;
         }
 
-        if (keys.Count == 0)
-        {
-            Finish([], null); // IN (): nobody is asked, and whatever is down, nothing is there
-            return;
-        }
-
-        if (keys.Count == 1)
-        {
-            var command = new ReadCommand(plan.Table.Id, keys[0]);
-            process.Coordinator.Read(command, replication, level, (data, error) => Finish(data is null ? [] : [data], error));
-            return;
-        }
-
-        var found = new PartitionData?[keys.Count];
-        var join = new AnswerJoin(keys.Count, error => Finish(error is null ? found.OfType<PartitionData>() : [], error));
-        for (var i = 0; i < keys.Count; i++)
-        {
-            var place = i;
-            process.Coordinator.Read(new ReadCommand(plan.Table.Id, keys[i]), replication, level, (data, error) =>
-            {
-                found[place] = data;
-                join.Done(error);
-            });
-        }
+        var command = new ReadCommand(plan.Table.Id, key);
+        process.Coordinator.Read(command, replication, level, (data, error) => Finish(data is null ? [] : [data], error));
 
         void Finish(IEnumerable<PartitionData> partitions, RequestError? error) => answer(
             error is null ? presentation.Present(plan.Rows.FromPartitions(partitions, nowSeconds)) : ResponseTo(error), error);
     }
 
-    private void Write(MutationPlan plan, ConsistencyLevel level, Action<Response, RequestError?> answer)
-    {
-        var replication = ReplicationOf(plan.Table.Keyspace);
-        if (plan.Mutations.Count == 0)
-        {
-            answer(new VoidResponse(), null);
-            return;
-        }
-
-        var join = new AnswerJoin(plan.Mutations.Count, error => answer(ResponseTo(error), error));
-        foreach (var mutation in plan.Mutations)
-        {
-            process.Coordinator.Write(mutation, replication, level, join.Done);
-        }
-    }
+    private void Write(MutationPlan plan, ConsistencyLevel level, Action<Response, RequestError?> answer) =>
+        process.Coordinator.Write(plan.Mutation, ReplicationOf(plan.Table.Keyspace), level, error => answer(ResponseTo(error), error));
 
     private Response Change(SchemaPlan plan)
     {
         var change = process.Schema.Apply(plan.Statement, plan.UsedKeyspace);
-        return change is null ? new VoidResponse() : new SchemaChangeResponse(SchemaSync.Name(change.Kind), change.Keyspace, change.Table);
+        return change is null ? new VoidResponse() : new SchemaChangeResponse("CREATED", change.Keyspace, change.Table);
     }
 
     private Response ResponseTo(RequestError? error) => error is null ? new VoidResponse() : ErrorTranslation.ToResponse(error, process);
@@ -155,22 +120,6 @@ internal sealed class PlanExecutor(NodeProcess process)
         if (level.IsSerial())
         {
             throw CqlException.Invalid("You must use conditional updates for serializable writes");
-        }
-    }
-}
-
-/// <summary>One answer of several: good when all are, otherwise the first error, once all have answered.</summary>
-internal sealed class AnswerJoin(int count, Action<RequestError?> answer)
-{
-    private int left = count;
-    private RequestError? first;
-
-    public void Done(RequestError? error)
-    {
-        first ??= error;
-        if (--left == 0)
-        {
-            answer(first);
         }
     }
 }

@@ -25,15 +25,8 @@ internal abstract class BoundTerm
             case Marker marker:
                 variables.Add(marker, receiver, type);
                 return new MarkerTerm(marker.Index, type);
-            case FunctionCall call:
-                return FunctionTerm.Create(call, type, receiver, variables);
-            case CastTerm cast:
-                var castType = TypeResolver.Resolve(cast.Type);
-                return castType == type
-                    ? Create(cast.Value, type, receiver, variables)
-                    : throw CqlException.Invalid($"Cannot assign value {cast} to {receiver} of type {type}");
             default:
-                return CollectionTerm.Create(term, type, receiver, variables);
+                throw new NotSupportedException(term.GetType().Name);
         }
     }
 }

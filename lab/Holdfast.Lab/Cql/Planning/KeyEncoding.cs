@@ -9,10 +9,8 @@ internal static class KeyEncoding
 {
     private const int ComponentMax = ushort.MaxValue;
 
-    /// <summary>One column is its own bytes; several are each a length, the bytes and a zero.</summary>
-    public static PartitionKey Partition(TableMetadata table, byte[][] components)
+    public static PartitionKey Partition(byte[] bytes)
     {
-        byte[] bytes = table.PartitionKey.Length == 1 ? components[0] : Composite(components);
         if (bytes.Length == 0)
         {
             throw CqlException.Invalid("Key may not be empty");
@@ -25,12 +23,10 @@ internal static class KeyEncoding
 
     public static byte[] Clustering(byte[][] components) => components.Length == 0 ? [] : Composite(components);
 
-    public static byte[][] PartitionComponents(TableMetadata table, byte[] key) =>
-        table.PartitionKey.Length == 1 ? [key] : Split(key, table.PartitionKey.Length);
-
     public static byte[][] ClusteringComponents(TableMetadata table, byte[] clustering) =>
         table.Clustering.Length == 0 ? [] : Split(clustering, table.Clustering.Length);
 
+    /// <summary>Each column is a length, the bytes and a zero.</summary>
     private static byte[] Composite(byte[][] components)
     {
         var bytes = new byte[components.Sum(c => c.Length + 3)];

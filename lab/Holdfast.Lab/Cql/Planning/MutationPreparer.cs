@@ -41,7 +41,7 @@ internal static class MutationPreparer
             throw CqlException.Invalid("Unmatched column names/values");
         }
 
-        Dictionary<string, ColumnValues> keys = new(StringComparer.Ordinal);
+        Dictionary<string, ColumnValue> keys = new(StringComparer.Ordinal);
         List<ColumnWrite> columns = [];
         HashSet<string> seen = new(StringComparer.Ordinal);
         for (int i = 0; i < insert.Columns.Count; i++)
@@ -54,7 +54,7 @@ internal static class MutationPreparer
 
             if (column.IsPrimaryKey)
             {
-                keys.Add(column.Name, ColumnValues.Single(column, insert.Values[i], variables));
+                keys.Add(column.Name, ColumnValue.Of(column, insert.Values[i], variables));
             }
             else
             {
@@ -64,7 +64,7 @@ internal static class MutationPreparer
 
         var attributes = WriteAttributes.Read(insert.Using, variables);
         return new RowWrite(
-            WriteKind.Insert, Keys(table.PartitionKey, keys), Keys(table.Clustering, keys), columns, attributes);
+            WriteKind.Insert, Keys([table.PartitionKey], keys)[0], Keys(table.Clustering, keys), columns, attributes);
     }
 
     private static RowWrite Update(TableMetadata table, UpdateStatement update, VariableCollector variables)
@@ -79,11 +79,6 @@ internal static class MutationPreparer
                 throw CqlException.Invalid($"PRIMARY KEY part {column.Name} found in SET part");
             }
 
-            if (assignment.Kind != AssignmentKind.Set)
-            {
-                throw CqlException.Invalid("Changing part of a collection or a counter is not part of the lab");
-            }
-
             if (columns.Exists(c => c.Column == column))
             {
                 throw CqlException.Invalid($"Multiple incompatible setting of column {column.Name}");
@@ -94,49 +89,22 @@ internal static class MutationPreparer
 
         var keys = Where(table, update.Where, variables);
         return new RowWrite(
-            WriteKind.Update, Keys(table.PartitionKey, keys), Keys(table.Clustering, keys), columns, attributes);
+            WriteKind.Update, Keys([table.PartitionKey], keys)[0], Keys(table.Clustering, keys), columns, attributes);
     }
 
     private static RowWrite Delete(TableMetadata table, DeleteStatement delete, VariableCollector variables)
     {
-        List<ColumnWrite> columns = [];
-        foreach (var deletion in delete.Selections)
-        {
-            var column = table.Get(deletion.Column);
-            if (column.IsPrimaryKey)
-            {
-                throw CqlException.Invalid($"Invalid identifier {column.Name} for deletion (should not be a PRIMARY KEY part)");
-            }
-
-            if (deletion.Element is not null)
-            {
-                throw CqlException.Invalid("Changing part of a collection is not part of the lab");
-            }
-
-            columns.Add(new(column, new ConstantTerm(null)));
-        }
-
         var attributes = WriteAttributes.Read(delete.Using, variables);
         var keys = Where(table, delete.Where, variables);
-        var partition = Keys(table.PartitionKey, keys);
-        bool isPartition = columns.Count == 0 && !table.Clustering.Any(c => keys.ContainsKey(c.Name));
-        if (isPartition)
-        {
-            return new RowWrite(WriteKind.DeletePartition, partition, [], columns, attributes);
-        }
-
-        if (columns.Count == 0 && table.Clustering.Any(c => !keys.ContainsKey(c.Name)))
-        {
-            throw CqlException.Invalid("Deleting a range of rows is not part of the lab");
-        }
-
-        var kind = columns.Count == 0 ? WriteKind.DeleteRow : WriteKind.Update;
-        return new RowWrite(kind, partition, Keys(table.Clustering, keys), columns, attributes);
+        var partition = Keys([table.PartitionKey], keys)[0];
+        return table.Clustering.Any(c => keys.ContainsKey(c.Name))
+            ? new RowWrite(WriteKind.DeleteRow, partition, Keys(table.Clustering, keys), [], attributes)
+            : new RowWrite(WriteKind.DeletePartition, partition, [], [], attributes);
     }
 
     /// <summary>Every column of a key, in its order; refuses when one is missing.</summary>
-    private static List<ColumnValues> Keys(
-        IReadOnlyCollection<ColumnMetadata> columns, Dictionary<string, ColumnValues> given)
+    private static List<ColumnValue> Keys(
+        IReadOnlyCollection<ColumnMetadata> columns, Dictionary<string, ColumnValue> given)
     {
         var missing = columns.Where(c => !given.ContainsKey(c.Name)).ToList();
         if (missing.Count > 0)
@@ -148,37 +116,19 @@ internal static class MutationPreparer
         return [.. columns.Select(c => given[c.Name])];
     }
 
-    private static Dictionary<string, ColumnValues> Where(
-        TableMetadata table, Sequence<Relation> where, VariableCollector variables)
+    private static Dictionary<string, ColumnValue> Where(
+        TableMetadata table, IReadOnlyList<ColumnTerm> where, VariableCollector variables)
     {
-        Dictionary<string, ColumnValues> keys = new(StringComparer.Ordinal);
+        Dictionary<string, ColumnValue> keys = new(StringComparer.Ordinal);
         foreach (var relation in where)
         {
-            if (relation.IsToken)
-            {
-                throw CqlException.Invalid(
-                    "The token function cannot be used in WHERE clauses for UPDATE and DELETE statements");
-            }
-
-            if (relation.Columns.Count > 1)
-            {
-                throw CqlException.Invalid("Relations on tuples of columns are not part of the lab");
-            }
-
-            var column = table.Get(relation.Columns[0]);
+            var column = table.Get(relation.Column);
             if (!column.IsPrimaryKey)
             {
                 throw CqlException.Invalid($"Non PRIMARY KEY columns found in where clause: {column.Name} ");
             }
 
-            if (relation.Operator is not (RelationOperator.Equal or RelationOperator.In))
-            {
-                throw CqlException.Invalid(column.Kind == ColumnKind.PartitionKey
-                    ? "Only EQ and IN relation are supported on the partition key (unless you use the token() function)"
-                    : "Changing a range of rows is not part of the lab");
-            }
-
-            if (!keys.TryAdd(column.Name, ColumnValues.Of(column, relation, variables)))
+            if (!keys.TryAdd(column.Name, ColumnValue.Of(column, relation.Value, variables)))
             {
                 throw CqlException.Invalid(
                     $"{column.Name} cannot be restricted by more than one relation if it includes an Equal");

@@ -22,27 +22,14 @@ internal sealed class PreparedConditional(
     /// </summary>
     public static ColumnWrite? ConditionOf(Statement statement, TableMetadata table, VariableCollector variables)
     {
-        if (
-            statement
-            is not (
-                InsertStatement { IfNotExists: true }
-                or UpdateStatement { Condition: not null }
-                or DeleteStatement { Condition: not null }
-            )
-        )
+        if (statement is not UpdateStatement { Condition: { } condition } update)
         {
             return null;
         }
 
-        if (
-            statement is not UpdateStatement { Condition.Relations: [var relation] } update
-            || relation is not { Operator: RelationOperator.Equal, IsToken: false, Columns: [var name] }
-            || table.Get(name) is not { IsPrimaryKey: false, Type.IsCollection: false } column
-            || !table.Clustering.IsEmpty
-            || update.Where.Any(r => r.Operator == RelationOperator.In)
-        )
+        if (table.Get(condition.Column) is not { IsPrimaryKey: false } column || !table.Clustering.IsEmpty)
         {
-            throw CqlException.Invalid("Lightweight transactions are not part of the lab");
+            throw CqlException.Invalid("This form of lightweight transaction is not part of the lab");
         }
 
         if (update.Using.Timestamp is not null)
@@ -50,7 +37,7 @@ internal sealed class PreparedConditional(
             throw CqlException.Invalid("Cannot provide custom timestamp for conditional updates");
         }
 
-        return new ColumnWrite(column, BoundTerm.Create(relation.Values[0], column.Type, column.Name, variables));
+        return new ColumnWrite(column, BoundTerm.Create(condition.Value, column.Type, column.Name, variables));
     }
 
     protected override Plan BindChecked(BindContext context)
@@ -60,7 +47,7 @@ internal sealed class PreparedConditional(
             ? throw CqlException.Invalid("Invalid 'unset' value in condition")
             : new ConditionalPlan(
                 table,
-                write.ToMutations(table, context)[0],
+                write.ToMutation(table, context),
                 condition.Column,
                 expected.Bytes,
                 context.NowSeconds

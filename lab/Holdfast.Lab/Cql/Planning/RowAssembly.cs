@@ -4,14 +4,13 @@ using Holdfast.Lab.Storage;
 
 namespace Holdfast.Lab.Cql.Planning;
 
-/// <summary>Makes a result of data: drops what is dead or not asked for, orders, selects, counts, limits.</summary>
+/// <summary>Makes a result of data: drops what is dead or not asked for, orders, selects, limits.</summary>
 /// <param name="query">What was prepared.</param>
 /// <param name="filters">Its conditions, with their values.</param>
 /// <param name="limit">Rows at most.</param>
-/// <param name="perPartitionLimit">Rows of one partition at most.</param>
 /// <param name="context">What it was bound with.</param>
 internal sealed class RowAssembly(
-    SelectQuery query, IReadOnlyList<Func<RowView, bool>> filters, int limit, int perPartitionLimit, BindContext context)
+    SelectQuery query, IReadOnlyList<Func<RowView, bool>> filters, int limit, BindContext context)
 {
     /// <param name="partitions">The merged data, in the order of the keys or of the ring.</param>
     /// <param name="nowSeconds">The coordinator's clock, by which values expire.</param>
@@ -30,7 +29,7 @@ internal sealed class RowAssembly(
             Add(partition, view, nowSeconds, rows);
         }
 
-        return Finish(rows);
+        return new RowSet(query.Columns, rows);
     }
 
     public RowSet FromSystemRows(IEnumerable<SystemRow> made)
@@ -48,7 +47,7 @@ internal sealed class RowAssembly(
             AddIfAsked(view, rows);
         }
 
-        return Finish(rows);
+        return new RowSet(query.Columns, rows);
     }
 
     private void Add(PartitionData partition, StoredRowView view, long nowSeconds, List<byte[]?[]> rows)
@@ -64,10 +63,9 @@ internal sealed class RowAssembly(
             return;
         }
 
-        int before = rows.Count;
         foreach (var (row, clustering) in Ordered(partition))
         {
-            if (IsFull(rows) || rows.Count - before >= perPartitionLimit)
+            if (IsFull(rows))
             {
                 return;
             }
@@ -101,10 +99,10 @@ internal sealed class RowAssembly(
     {
         foreach (var column in query.Table.Clustering)
         {
-            int order = ValueOrder.Compare(column.Type, a[column.Position], b[column.Position]);
+            int order = ByteOrder.Instance.Compare(a[column.Position], b[column.Position]);
             if (order != 0)
             {
-                return column.IsDescending != query.IsReversed ? -order : order;
+                return order;
             }
         }
 
@@ -130,25 +128,5 @@ internal sealed class RowAssembly(
         rows.Add(values);
     }
 
-    /// <summary>A limit is on what is returned: it does not bound what is counted.</summary>
-    private bool IsFull(List<byte[]?[]> rows) => !query.IsCount && rows.Count >= limit;
-
-    private RowSet Finish(List<byte[]?[]> rows)
-    {
-        if (!query.IsCount)
-        {
-            return new RowSet(query.Columns, rows);
-        }
-
-        var counted = new byte[]?[query.Selections.Count];
-        for (int i = 0; i < counted.Length; i++)
-        {
-            int column = i;
-            counted[i] = query.Selections[i] is CountSelection
-                ? CqlValue.Bigint(rows.Count(r => r[column] is not null))
-                : rows.FirstOrDefault()?[column];
-        }
-
-        return new RowSet(query.Columns, [counted]);
-    }
+    private bool IsFull(List<byte[]?[]> rows) => rows.Count >= limit;
 }

@@ -22,17 +22,12 @@ internal abstract class RowView
 internal sealed class StoredRowView(TableMetadata table, long nowSeconds) : RowView
 {
     private PartitionKey key;
-    private byte[][] partition = [];
     private byte[][] clustering = [];
     private Row? row;
 
     public override long Token => key.Token;
 
-    public void Enter(PartitionKey key)
-    {
-        this.key = key;
-        partition = KeyEncoding.PartitionComponents(table, key.Bytes);
-    }
+    public void Enter(PartitionKey key) => this.key = key;
 
     public void Enter(Row row, byte[][] clustering)
     {
@@ -42,7 +37,7 @@ internal sealed class StoredRowView(TableMetadata table, long nowSeconds) : RowV
 
     public override byte[]? Value(ColumnMetadata column) => column.Kind switch
     {
-        ColumnKind.PartitionKey => partition[column.Position],
+        ColumnKind.PartitionKey => key.Bytes,
         ColumnKind.Clustering => clustering[column.Position],
         _ => TryGetLive(column, out var cell) ? cell.Value : null,
     };

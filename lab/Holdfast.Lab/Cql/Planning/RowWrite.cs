@@ -20,24 +20,22 @@ internal enum WriteKind
 /// <param name="Term">Its new value; null deletes it, unset leaves it.</param>
 internal sealed record ColumnWrite(ColumnMetadata Column, BoundTerm Term);
 
-/// <summary>What a write does to each row it names.</summary>
+/// <summary>What a write does to the row that it names.</summary>
 internal sealed record RowWrite(
     WriteKind Kind,
-    IReadOnlyList<ColumnValues> PartitionKey,
-    IReadOnlyList<ColumnValues> Clustering,
+    ColumnValue PartitionKey,
+    IReadOnlyList<ColumnValue> Clustering,
     IReadOnlyList<ColumnWrite> Columns,
     WriteAttributes Attributes)
 {
-    public IReadOnlyList<Mutation> ToMutations(TableMetadata table, BindContext context)
+    public Mutation ToMutation(TableMetadata table, BindContext context)
     {
         long timestamp = Attributes.Timestamp(context);
         int timeToLive = Kind is WriteKind.DeleteRow or WriteKind.DeletePartition ? 0 : Attributes.TimeToLive(table, context);
         Deletion deletion = new(timestamp, context.NowSeconds);
         var rows = Kind == WriteKind.DeletePartition ? [] : Rows(timestamp, timeToLive, context);
-        return ColumnValues.Combine(PartitionKey, context).ConvertAll(key => new Mutation(
-            table.Id,
-            new PartitionData(
-                KeyEncoding.Partition(table, key), Kind == WriteKind.DeletePartition ? deletion : Deletion.None, rows)));
+        var key = KeyEncoding.Partition(PartitionKey.Evaluate(context));
+        return new Mutation(table.Id, new PartitionData(key, Kind == WriteKind.DeletePartition ? deletion : Deletion.None, rows));
     }
 
     private Row[] Rows(long timestamp, int timeToLive, BindContext context)
@@ -47,13 +45,8 @@ internal sealed record RowWrite(
             : Liveness.Expiring(timestamp, timeToLive, context.NowSeconds);
         var deletion = Kind == WriteKind.DeleteRow ? new Deletion(timestamp, context.NowSeconds) : Deletion.None;
         var cells = Cells(timestamp, timeToLive, context);
-        return
-        [
-            .. ColumnValues.Combine(Clustering, context)
-                .Select(KeyEncoding.Clustering)
-                .OrderBy(c => c, Types.ByteOrder.Instance)
-                .Select(clustering => new Row(clustering, liveness, deletion, cells)),
-        ];
+        var clustering = KeyEncoding.Clustering([.. Clustering.Select(c => c.Evaluate(context))]);
+        return [new Row(clustering, liveness, deletion, cells)];
     }
 
     private Cell[] Cells(long timestamp, int timeToLive, BindContext context)
@@ -83,5 +76,5 @@ internal sealed class PreparedMutation(
 {
     private readonly TableMetadata table = table;
 
-    protected override Plan BindChecked(BindContext context) => new MutationPlan(table, write.ToMutations(table, context));
+    protected override Plan BindChecked(BindContext context) => new MutationPlan(table, write.ToMutation(table, context));
 }

@@ -6,12 +6,10 @@ namespace Holdfast.Lab.Cql.Planning;
 /// <summary>What a SELECT returns, before it has values.</summary>
 internal sealed class SelectQuery
 {
-    public SelectQuery(TableMetadata table, IReadOnlyList<Selection> selections, bool isReversed)
+    public SelectQuery(TableMetadata table, IReadOnlyList<Selection> selections)
     {
         Table = table;
         Selections = selections;
-        IsReversed = isReversed;
-        IsCount = selections.Any(s => s is CountSelection);
         Columns = [.. selections.Select(s => s.Spec)];
     }
 
@@ -20,10 +18,4 @@ internal sealed class SelectQuery
     public IReadOnlyList<Selection> Selections { get; }
 
     public IReadOnlyList<ColumnSpec> Columns { get; }
-
-    /// <summary>Rows run against the table's clustering order.</summary>
-    public bool IsReversed { get; }
-
-    /// <summary>All rows become one.</summary>
-    public bool IsCount { get; }
 }

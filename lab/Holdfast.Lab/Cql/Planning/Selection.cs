@@ -1,50 +1,31 @@
 using Holdfast.Lab.Cql.Schema;
+using Holdfast.Lab.Cql.Syntax;
 using Holdfast.Lab.Cql.Types;
 using Holdfast.Lab.Protocol;
+using Holdfast.Lab.Protocol.Types;
 
 namespace Holdfast.Lab.Cql.Planning;
 
 /// <summary>One thing that a SELECT returns of each row.</summary>
-internal abstract class Selection(ColumnSpec spec)
+internal sealed record Selection(ColumnSpec Spec, Func<RowView, BindContext, byte[]?> Read)
 {
-    public ColumnSpec Spec { get; } = spec;
+    public static Selection Of(TableMetadata table, Selector selector)
+    {
+        if (selector.Kind == SelectorKind.Now)
+        {
+            return new(Named("system.now()", CqlType.Timeuuid), (_, context) => context.NewTimeUuid());
+        }
 
-    public abstract byte[]? Read(RowView row, BindContext context);
-}
+        var column = table.Get(selector.Column);
+        return selector.Kind switch
+        {
+            SelectorKind.Column => new(Named(column.Name, column.Type), (row, _) => row.Value(column)),
+            SelectorKind.Ttl when !column.IsPrimaryKey => new(Named($"ttl({column.Name})", CqlType.Int), (row, _) => row.TimeToLive(column) is { } seconds ? CqlValue.Int(seconds) : null),
+            SelectorKind.WriteTime when !column.IsPrimaryKey => new(Named($"writetime({column.Name})", CqlType.Bigint), (row, _) => row.WriteTime(column) is { } timestamp ? CqlValue.Bigint(timestamp) : null),
+            SelectorKind.Token when column == table.PartitionKey => new(Named($"system.token({column.Name})", CqlType.Bigint), (row, _) => CqlValue.Bigint(row.Token)),
+            _ => throw CqlException.Invalid($"Cannot use selection function {selector.Kind} on column {column.Name}"),
+        };
 
-internal sealed class ColumnSelection(ColumnSpec spec, ColumnMetadata column) : Selection(spec)
-{
-    public override byte[]? Read(RowView row, BindContext context) => row.Value(column);
-}
-
-internal sealed class WriteTimeSelection(ColumnSpec spec, ColumnMetadata column) : Selection(spec)
-{
-    public override byte[]? Read(RowView row, BindContext context) =>
-        row.WriteTime(column) is { } timestamp ? CqlValue.Bigint(timestamp) : null;
-}
-
-internal sealed class TtlSelection(ColumnSpec spec, ColumnMetadata column) : Selection(spec)
-{
-    public override byte[]? Read(RowView row, BindContext context) =>
-        row.TimeToLive(column) is { } seconds ? CqlValue.Int(seconds) : null;
-}
-
-internal sealed class TokenSelection(ColumnSpec spec) : Selection(spec)
-{
-    public override byte[]? Read(RowView row, BindContext context) => CqlValue.Bigint(row.Token);
-}
-
-internal sealed class FunctionSelection(ColumnSpec spec, string name, Selection? argument) : Selection(spec)
-{
-    public override byte[]? Read(RowView row, BindContext context) =>
-        TimeFunctions.Evaluate(name, argument?.Read(row, context), context);
-}
-
-/// <summary>Counts rows, or those in which a selection is not null. Its own value is whether to count the row.</summary>
-internal sealed class CountSelection(ColumnSpec spec, Selection? counted) : Selection(spec)
-{
-    private static readonly byte[] Yes = [];
-
-    public override byte[]? Read(RowView row, BindContext context) =>
-        counted is null || counted.Read(row, context) is not null ? Yes : null;
+        ColumnSpec Named(string name, CqlType type) => ColumnSpecs.Of(table, name, type);
+    }
 }

@@ -15,11 +15,9 @@ internal static class StatementPreparer
         switch (statement)
         {
             case SelectStatement select:
-                return SelectPreparer.Prepare(query, usedKeyspace, select, markers, schema);
+                return PreparedSelect.Prepare(query, usedKeyspace, select, markers, schema);
             case InsertStatement or UpdateStatement or DeleteStatement:
                 return MutationPreparer.Prepare(query, usedKeyspace, statement, markers, schema);
-            case BatchStatement:
-                throw CqlException.Invalid("BATCH is not part of the lab");
             case TruncateStatement truncate:
                 var table = schema.Resolve(truncate.Table, usedKeyspace);
                 return SystemTables.SystemKeyspaces.IsReadOnly(table.Keyspace)

@@ -9,6 +9,9 @@ namespace Holdfast.Lab.Cql.Planning;
 /// <summary>What follows USING, and what holds without it (cql3/Attributes.java).</summary>
 internal sealed class WriteAttributes
 {
+    /// <summary>Cassandra's <c>MAX_TTL</c>: 20 years in seconds.</summary>
+    private const int TimeToLiveMax = 20 * 365 * 24 * 60 * 60;
+
     private readonly BoundTerm? timestamp;
     private readonly BoundTerm? timeToLive;
 
@@ -41,31 +44,24 @@ internal sealed class WriteAttributes
     /// <summary>Seconds to live; zero for ever.</summary>
     public int TimeToLive(TableMetadata table, BindContext context)
     {
-        int byDefault = table.Parameters.DefaultTimeToLive;
         var value = timeToLive?.Evaluate(context) ?? BoundValue.Unset;
-        if (value.IsUnset)
-        {
-            CheckExpiration(table, byDefault, "default ", context);
-            return byDefault;
-        }
-
         int seconds = value.Bytes is { Length: sizeof(int) } bytes ? BinaryPrimitives.ReadInt32BigEndian(bytes) : 0;
         if (seconds < 0)
         {
             throw CqlException.Invalid($"A TTL must be greater or equal to 0, but was {seconds}");
         }
 
-        if (seconds > TableOptionsReader.TimeToLiveMax)
+        if (seconds > TimeToLiveMax)
         {
             throw CqlException.Invalid(
-                $"ttl is too large. requested ({seconds}) maximum ({TableOptionsReader.TimeToLiveMax})");
+                $"ttl is too large. requested ({seconds}) maximum ({TimeToLiveMax})");
         }
 
-        CheckExpiration(table, seconds, "", context);
+        CheckExpiration(table, seconds, context);
         return seconds;
     }
 
-    private static void CheckExpiration(TableMetadata table, int seconds, string which, BindContext context)
+    private static void CheckExpiration(TableMetadata table, int seconds, BindContext context)
     {
         if (seconds == 0 || context.Profile.ExpirationMaxSeconds is not { } last || context.NowSeconds + seconds <= last)
         {
@@ -75,7 +71,7 @@ internal sealed class WriteAttributes
         string date = DateTimeOffset.FromUnixTimeSeconds(last)
             .ToString("yyyy-MM-dd'T'HH:mm:ss'+00:00'", System.Globalization.CultureInfo.InvariantCulture);
         throw CqlException.Invalid(
-            $"Request on table {table.Keyspace}.{table.Name} with {which}ttl of {seconds} seconds exceeds maximum supported "
+            $"Request on table {table.Keyspace}.{table.Name} with ttl of {seconds} seconds exceeds maximum supported "
             + $"expiration date of {date}. In order to avoid this use a lower TTL, change the expiration date overflow policy "
             + "or upgrade to a version where this limitation is fixed. See CASSANDRA-14092 for more details.");
     }

@@ -6,7 +6,6 @@ internal enum ColumnKind
 {
     PartitionKey,
     Clustering,
-    Static,
     Regular,
 }
 
@@ -15,9 +14,7 @@ internal enum ColumnKind
 /// <param name="Kind">Its part in the primary key, if any.</param>
 /// <param name="Position">Its place among its kind; -1 outside the primary key, as the system tables say it.</param>
 /// <param name="Id">What cells are stored under: never given to another column of the same table.</param>
-/// <param name="IsDescending">For a clustering column: whether rows run backwards.</param>
-internal sealed record ColumnMetadata(
-    string Name, CqlType Type, ColumnKind Kind, int Position, int Id, bool IsDescending = false)
+internal sealed record ColumnMetadata(string Name, CqlType Type, ColumnKind Kind, int Position, int Id)
 {
     public bool IsPrimaryKey => Kind is ColumnKind.PartitionKey or ColumnKind.Clustering;
 }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Holdfast.Lab.Cql.Schema;
 
 /// <summary>A keyspace's definition. Immutable.</summary>
-internal sealed record KeyspaceMetadata(string Name, ReplicationParameters Replication, bool DurableWrites)
+internal sealed record KeyspaceMetadata(string Name, ReplicationParameters Replication)
 {
     public ImmutableSortedDictionary<string, TableMetadata> Tables { get; init; } =
         ImmutableSortedDictionary.Create<string, TableMetadata>(StringComparer.Ordinal);
@@ -12,6 +12,4 @@ internal sealed record KeyspaceMetadata(string Name, ReplicationParameters Repli
     public bool IsVirtual { get; init; }
 
     public KeyspaceMetadata With(TableMetadata table) => this with { Tables = Tables.SetItem(table.Name, table) };
-
-    public KeyspaceMetadata Without(TableMetadata table) => this with { Tables = Tables.Remove(table.Name) };
 }

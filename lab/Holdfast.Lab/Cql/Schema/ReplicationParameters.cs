@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Lab.Cql.Syntax;
 
 namespace Holdfast.Lab.Cql.Schema;
 
@@ -14,9 +13,6 @@ internal enum ReplicationStrategy
 
     /// <summary>A number of replicas for each data centre.</summary>
     NetworkTopology,
-
-    /// <summary>Every node has everything.</summary>
-    Everywhere,
 }
 
 /// <param name="Strategy">How replicas are chosen.</param>
@@ -42,18 +38,16 @@ internal sealed record ReplicationParameters(ReplicationStrategy Strategy, Immut
 
     /// <param name="option">After <c>replication =</c>.</param>
     /// <param name="keyspace">Whose it is.</param>
-    /// <param name="datacenters">
-    /// The cluster's data centres, for a replication_factor that means all of them; null when it does not matter.
-    /// </param>
+    /// <param name="datacenters">The cluster's data centres.</param>
     public static ReplicationParameters Parse(
-        Sequence<OptionEntry> option, string keyspace, IReadOnlyCollection<string>? datacenters)
+        IEnumerable<KeyValuePair<string, string>> option, string keyspace, IReadOnlyCollection<string> datacenters)
     {
         SortedDictionary<string, string> options = new(StringComparer.Ordinal);
         foreach (var entry in option)
         {
-            if (!options.TryAdd(entry.Key.Value, entry.Value.Value))
+            if (!options.TryAdd(entry.Key, entry.Value))
             {
-                throw CqlException.Syntax($"Multiple definition for property {entry.Key.Value}");
+                throw CqlException.Syntax($"Multiple definition for property {entry.Key}");
             }
         }
 
@@ -68,27 +62,17 @@ internal sealed record ReplicationParameters(ReplicationStrategy Strategy, Immut
                 ? Simple(Factor(factor))
                 : throw CqlException.Configuration("SimpleStrategy requires a replication_factor strategy option."),
             "NetworkTopologyStrategy" => NetworkTopology(options, keyspace, datacenters),
-            "LocalStrategy" => Local,
-            "EverywhereStrategy" => new ReplicationParameters(ReplicationStrategy.Everywhere, NoFactors),
             _ => throw CqlException.Configuration($"Unable to find replication strategy class '{Qualified(name)}'"),
         };
     }
 
     private static ReplicationParameters NetworkTopology(
-        SortedDictionary<string, string> options, string keyspace, IReadOnlyCollection<string>? datacenters)
+        SortedDictionary<string, string> options, string keyspace, IReadOnlyCollection<string> datacenters)
     {
         var factors = NoFactors;
-        if (options.Remove(FactorOption, out string? everywhere))
-        {
-            foreach (string datacenter in datacenters ?? [])
-            {
-                factors = factors.SetItem(datacenter, Factor(everywhere));
-            }
-        }
-
         foreach (var (datacenter, factor) in options)
         {
-            if (datacenters is not null && !datacenters.Contains(datacenter))
+            if (!datacenters.Contains(datacenter))
             {
                 throw CqlException.Configuration(
                     $"Unrecognized strategy option {{{datacenter}}} passed to NetworkTopologyStrategy for keyspace {keyspace}");

@@ -50,19 +50,16 @@ internal sealed class SchemaState
 
     public SchemaState With(KeyspaceMetadata keyspace) => new(keyspaces.SetItem(keyspace.Name, keyspace));
 
-    public SchemaState Without(KeyspaceMetadata keyspace) => new(keyspaces.Remove(keyspace.Name));
-
     private Guid ComputeVersion()
     {
         StringBuilder text = new();
         foreach (var keyspace in keyspaces.Values)
         {
-            text.Append(keyspace.Name).Append(keyspace.DurableWrites).Append(string.Join(',', keyspace.Replication.ToMap()));
+            text.Append(keyspace.Name).Append(string.Join(',', keyspace.Replication.ToMap()));
             foreach (var table in keyspace.Tables.Values)
             {
                 text.Append('\n').Append(table.Id).Append(table.Name).Append(string.Join(',', table.Columns));
-                text.Append(table.Parameters).Append(string.Join(',', table.Parameters.Compaction));
-                text.Append(string.Join(',', table.Parameters.Compression)).Append(string.Join(',', table.Parameters.Caching));
+                text.Append(table.GraceSeconds);
             }
         }
 

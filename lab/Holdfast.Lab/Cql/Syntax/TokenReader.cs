@@ -1,104 +1,68 @@
+using System.Collections.Frozen;
+
 namespace Holdfast.Lab.Cql.Syntax;
 
-/// <summary>A place in a query's tokens, and what every rule of the grammar asks of it.</summary>
-internal sealed class TokenReader
+/// <summary>A place in a query's tokens. A "text" here is a keyword in lower case, or a symbol.</summary>
+internal sealed class TokenReader(string query)
 {
-    private readonly string _query;
-    private readonly Lexer _lexer;
+    /// <summary>Cassandra 4.0 takes these words as names only in quotes (src/antlr). Kask's table, <c>values</c>, is none of them.</summary>
+    private static readonly FrozenSet<string> s_reserved = (
+        "select from where and entries full insert update with limit using use set begin unlogged batch apply truncate "
+        + "delete in create keyspace schema columnfamily table materialized view index on to drop primary into alter rename "
+        + "add order by asc desc allow if is grant of revoke modify authorize describe execute norecursive token null not "
+        + "nan infinity or true false"
+    ).Split(' ').ToFrozenSet(StringComparer.Ordinal);
+
+    private readonly List<Token> _tokens = Lexer.Read(query);
     private int _at;
-    private int _markers;
 
-    public TokenReader(string query)
+    public Token Current => _tokens[_at];
+
+    /// <summary>Takes the next tokens if they are exactly these texts.</summary>
+    public bool Take(params ReadOnlySpan<string> texts)
     {
-        _query = query;
-        _lexer = Lexer.Read(query);
-    }
-
-    public Token Current => _lexer.Tokens[_at];
-
-    public Token Following(int count) => _lexer.Tokens[Math.Min(_at + count, _lexer.Tokens.Count - 1)];
-
-    public Token Take()
-    {
-        Token token = Current;
-        if (token.Kind != TokenKind.End)
+        for (var i = 0; i < texts.Length; i++)
         {
-            _at++;
+            if (_tokens[_at + i] is not { Kind: TokenKind.Word or TokenKind.Symbol } token || token.Text != texts[i])
+            {
+                return false;
+            }
         }
 
-        return token;
+        _at += texts.Length;
+        return true;
     }
 
-    public bool TakeSymbol(string symbol)
+    public void Expect(string text)
     {
-        bool found = Current.IsSymbol(symbol);
-        _at += found ? 1 : 0;
-        return found;
-    }
-
-    public bool TakeKeyword(string keyword)
-    {
-        bool found = Current.IsKeyword(keyword);
-        _at += found ? 1 : 0;
-        return found;
-    }
-
-    public void ExpectSymbol(string symbol)
-    {
-        if (!TakeSymbol(symbol))
+        if (!Take(text))
         {
-            throw Mismatched($"'{symbol}'");
+            throw Unexpected();
         }
     }
 
-    public void ExpectKeyword(string keyword)
-    {
-        if (!TakeKeyword(keyword))
-        {
-            throw Mismatched("K_" + keyword);
-        }
-    }
+    /// <summary>Takes the next token, which must be of this kind, and returns its text.</summary>
+    public string Read(TokenKind kind) => Current.Kind == kind ? _tokens[_at++].Text : throw Unexpected();
 
-    public void ExpectEnd()
-    {
-        if (Current.Kind != TokenKind.End)
-        {
-            throw Mismatched("EOF");
-        }
+    public string Name() =>
+        Read(Current.Kind == TokenKind.Word && !s_reserved.Contains(Current.Text) ? TokenKind.Word : TokenKind.QuotedName);
 
-        if (_lexer.Error is { } error)
-        {
-            throw SyntaxErrors.Lexical(_query, error);
-        }
-    }
-
-    /// <summary>The items of a list with commas between them; at least one.</summary>
-    public Sequence<T> Separated<T>(Func<T> item)
+    /// <summary>Reads one item or more.</summary>
+    public List<T> Separated<T>(Func<T> item, string separator = ",")
     {
         List<T> items = [item()];
-        while (TakeSymbol(","))
+        while (Take(separator))
         {
             items.Add(item());
         }
 
-        return new Sequence<T>(items);
+        return items;
     }
 
-    /// <summary>The next bind marker's place.</summary>
-    public int NextMarker() => _markers++;
-
-    public int MarkerCount => _markers;
-
-    public CqlException Mismatched(string expected) =>
-        LexicalErrorBefore(_at) ?? SyntaxErrors.Mismatched(_query, _lexer.Tokens, _at, expected);
-
-    /// <param name="ahead">How many tokens after the current one the choice failed.</param>
-    public CqlException NoViableAlternative(int ahead = 0)
-    {
-        int at = Math.Min(_at + ahead, _lexer.Tokens.Count - 1);
-        return LexicalErrorBefore(at) ?? SyntaxErrors.NoViableAlternative(_query, _lexer.Tokens, _at, at);
-    }
-
-    private CqlException? LexicalErrorBefore(int at) =>
-        _lexer.Error is { } error && error.At <= _lexer.Tokens[at].Start ? SyntaxErrors.Lexical(_query, error) : null;
+    public CqlException Unexpected() =>
+        CqlException.Syntax(
+            Current.Kind == TokenKind.End
+                ? "The statement ends too early"
+                : $"'{Current.Text[..Math.Min(Current.Text.Length, 40)]}' at {Current.Start} is wrong, or not part of the lab"
+        );
 }

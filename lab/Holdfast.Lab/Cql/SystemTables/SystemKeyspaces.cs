@@ -14,13 +14,13 @@ internal static class SystemKeyspaces
         Local(System),
         Local(Schema),
         Local(Views) with { IsVirtual = true },
-        new("system_auth", ReplicationParameters.Simple(1), DurableWrites: true),
-        new("system_distributed", ReplicationParameters.Simple(3), DurableWrites: true),
+        new("system_auth", ReplicationParameters.Simple(1)),
+        new("system_distributed", ReplicationParameters.Simple(3)),
     ];
 
     /// <summary>No client may change what is in it.</summary>
     public static bool IsReadOnly(string keyspace) => keyspace is System or Schema or Views;
 
     private static KeyspaceMetadata Local(string name) => SystemTableDefinitions.In(name).Aggregate(
-        new KeyspaceMetadata(name, ReplicationParameters.Local, DurableWrites: true), (keyspace, table) => keyspace.With(table));
+        new KeyspaceMetadata(name, ReplicationParameters.Local), (keyspace, table) => keyspace.With(table));
 }

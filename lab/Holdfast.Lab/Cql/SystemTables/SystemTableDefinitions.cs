@@ -5,7 +5,7 @@ namespace Holdfast.Lab.Cql.SystemTables;
 
 /// <summary>
 /// The system tables of Cassandra 4.0 that drivers read (db/SystemKeyspace.java, schema/SchemaKeyspace.java),
-/// with the columns they have there, written in the language itself.
+/// written in the language itself. <c>system_schema.tables</c> has only the options that the lab has.
 /// </summary>
 internal static class SystemTableDefinitions
 {
@@ -22,12 +22,7 @@ internal static class SystemTableDefinitions
             + "tokens set<text>, PRIMARY KEY (peer, peer_port))",
         "CREATE TABLE system_schema.keyspaces (keyspace_name text PRIMARY KEY, durable_writes boolean, "
             + "replication frozen<map<text, text>>)",
-        "CREATE TABLE system_schema.tables (keyspace_name text, table_name text, additional_write_policy text, "
-            + "bloom_filter_fp_chance double, caching frozen<map<text, text>>, cdc boolean, comment text, "
-            + "compaction frozen<map<text, text>>, compression frozen<map<text, text>>, crc_check_chance double, "
-            + "dclocal_read_repair_chance double, default_time_to_live int, extensions frozen<map<text, blob>>, "
-            + "flags frozen<set<text>>, gc_grace_seconds int, id uuid, max_index_interval int, memtable_flush_period_in_ms int, "
-            + "min_index_interval int, read_repair text, read_repair_chance double, speculative_retry text, "
+        "CREATE TABLE system_schema.tables (keyspace_name text, table_name text, flags frozen<set<text>>, gc_grace_seconds int, id uuid, "
             + "PRIMARY KEY (keyspace_name, table_name))",
         "CREATE TABLE system_schema.columns (keyspace_name text, table_name text, column_name text, clustering_order text, "
             + "column_name_bytes blob, kind text, position int, type text, "

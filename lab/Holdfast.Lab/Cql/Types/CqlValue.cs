@@ -25,8 +25,6 @@ internal static class CqlValue
         return bytes;
     }
 
-    public static byte[] Double(double value) => Bigint(BitConverter.DoubleToInt64Bits(value));
-
     public static byte[] Uuid(Guid value) => value.ToByteArray(bigEndian: true);
 
     public static byte[] Inet(IPAddress value) => value.GetAddressBytes();

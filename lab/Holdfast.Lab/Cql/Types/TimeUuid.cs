@@ -21,6 +21,4 @@ internal static class TimeUuid
         uuid[8] = 0x80;
         return uuid;
     }
-
-    public static long UnixMilliseconds(ReadOnlySpan<byte> uuid) => (ValueOrder.TimeUuidTicks(uuid) - Epoch) / 10_000;
 }

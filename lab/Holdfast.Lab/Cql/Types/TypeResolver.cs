@@ -13,30 +13,16 @@ internal static class TypeResolver
             case "frozen" when syntax.Arguments.Count == 1:
                 return Freeze(Resolve(syntax.Arguments[0]));
             case "list" when syntax.Arguments.Count == 1:
-                return CqlType.ListOf(Element(syntax, 0, "list"));
+                return CqlType.ListOf(Resolve(syntax.Arguments[0]));
             case "set" when syntax.Arguments.Count == 1:
-                return CqlType.SetOf(Element(syntax, 0, "set"));
+                return CqlType.SetOf(Resolve(syntax.Arguments[0]));
             case "map" when syntax.Arguments.Count == 2:
-                return CqlType.MapOf(Element(syntax, 0, "map"), Element(syntax, 1, "map"));
-            case "tuple" when syntax.Arguments.Count > 0:
-                return new TupleType([.. syntax.Arguments.Select(a => Freeze(Resolve(a)))]);
-            case "varchar":
-                return CqlType.Text;
+                return CqlType.MapOf(Resolve(syntax.Arguments[0]), Resolve(syntax.Arguments[1]));
             default:
-                return syntax.Keyspace is null && Enum.TryParse(syntax.Name, ignoreCase: true, out NativeKind kind)
-                    && TypeNames.IsBuiltIn(syntax.Name)
+                return syntax.Arguments.Count == 0 && Enum.TryParse(syntax.Name, ignoreCase: true, out NativeKind kind)
                     ? new NativeType(kind)
-                    : throw CqlException.Invalid($"Unknown type {TermFormatter.Text(syntax)}");
+                    : throw CqlException.Invalid($"The type {syntax.Name} is not part of the lab");
         }
-    }
-
-    private static CqlType Element(TypeSyntax syntax, int argument, string what)
-    {
-        var element = Resolve(syntax.Arguments[argument]);
-        return element is { IsCollection: true, IsFrozen: false }
-            ? throw CqlException.Invalid(
-                $"Non-frozen collections are not allowed inside collections: {what}<{string.Join(", ", syntax.Arguments.Select(TermFormatter.Text))}>")
-            : element;
     }
 
     private static CqlType Freeze(CqlType type) => type switch

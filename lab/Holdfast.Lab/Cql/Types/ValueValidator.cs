@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Lab.Protocol.Types;
 
 namespace Holdfast.Lab.Cql.Types;
@@ -22,16 +21,9 @@ internal static class ValueValidator
         return kind switch
         {
             NativeKind.Text when !System.Text.Unicode.Utf8.IsValid(bytes) => "String didn't validate.",
-            NativeKind.Ascii when !Ascii.IsValid(bytes) => "Invalid byte for ascii",
             NativeKind.Int when length is not (0 or 4) => $"Expected 4 or 0 byte int ({length})",
-            NativeKind.Bigint or NativeKind.Counter when length is not (0 or 8) => $"Expected 8 or 0 byte long ({length})",
-            NativeKind.Timestamp when length is not (0 or 8) => $"Expected 8 or 0 byte long for date ({length})",
-            NativeKind.Time when length != 8 => $"Expected 8 byte long for time ({length})",
-            NativeKind.Date when length != 4 => $"Expected 4 byte long for date ({length})",
-            NativeKind.Smallint when length != 2 => $"Expected 2 bytes for a smallint ({length})",
-            NativeKind.Tinyint when length != 1 => $"Expected 1 byte for a tinyint ({length})",
+            NativeKind.Bigint when length is not (0 or 8) => $"Expected 8 or 0 byte long ({length})",
             NativeKind.Boolean when length is not (0 or 1) => $"Expected 1 or 0 byte value ({length})",
-            NativeKind.Float when length is not (0 or 4) => $"Expected 4 or 0 byte value for a float ({length})",
             NativeKind.Double when length is not (0 or 8) => $"Expected 8 or 0 byte value for a double ({length})",
             NativeKind.Inet when length is not (0 or 4 or 16) => $"unable to read inet address: addr is of illegal length ({length})",
             NativeKind.Uuid when length is not (0 or 16) => $"UUID should be 16 or 0 bytes ({length})",

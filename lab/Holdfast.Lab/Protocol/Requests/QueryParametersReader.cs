@@ -21,14 +21,12 @@ internal static class QueryParametersReader
     {
         var consistency = reader.Consistency();
         var flags = (QueryFlags)(version >= 5 ? reader.Int() : reader.Byte());
-        IReadOnlyList<BoundValue> values = [];
-        List<string>? names = null;
-        if (flags.HasFlag(QueryFlags.Values))
+        if (flags.HasFlag(QueryFlags.Names))
         {
-            names = flags.HasFlag(QueryFlags.Names) ? [] : null;
-            values = Values(ref reader, names);
+            throw new ProtocolViolation("Named values are not part of the lab");
         }
 
+        var values = flags.HasFlag(QueryFlags.Values) ? Values(ref reader) : [];
         int? pageSize = flags.HasFlag(QueryFlags.PageSize) ? reader.Int() : null;
         byte[]? pagingState = flags.HasFlag(QueryFlags.PagingState) ? reader.Bytes() : null;
         ConsistencyLevel? serial = flags.HasFlag(QueryFlags.SerialConsistency) ? reader.Consistency() : null;
@@ -36,15 +34,14 @@ internal static class QueryParametersReader
         string? keyspace = version >= 5 && flags.HasFlag(QueryFlags.Keyspace) ? reader.String() : null;
         int? now = version >= 5 && flags.HasFlag(QueryFlags.NowInSeconds) ? reader.Int() : null;
         return new QueryParameters(
-            consistency, values, names, flags.HasFlag(QueryFlags.SkipMetadata), pageSize, pagingState, serial, timestamp, keyspace, now);
+            consistency, values, flags.HasFlag(QueryFlags.SkipMetadata), pageSize, pagingState, serial, timestamp, keyspace, now);
     }
 
-    private static BoundValue[] Values(ref BodyReader reader, List<string>? names)
+    private static BoundValue[] Values(ref BodyReader reader)
     {
-        var values = new BoundValue[reader.Count(names is null ? sizeof(int) : sizeof(ushort) + sizeof(int))];
+        var values = new BoundValue[reader.Count(sizeof(int))];
         for (int i = 0; i < values.Length; i++)
         {
-            names?.Add(reader.String());
             values[i] = reader.Value();
         }
 

@@ -31,7 +31,6 @@ internal sealed record RegisterRequest(IReadOnlyList<string> EventTypes) : Reque
 
 /// <param name="Consistency">How many replicas.</param>
 /// <param name="Values">For the bind markers.</param>
-/// <param name="Names">Names of those values, or null.</param>
 /// <param name="SkipMetadata">The client knows the result's columns.</param>
 /// <param name="PageSize">Rows a page, or null for all.</param>
 /// <param name="PagingState">Where the last page ended, or null.</param>
@@ -42,7 +41,6 @@ internal sealed record RegisterRequest(IReadOnlyList<string> EventTypes) : Reque
 internal sealed record QueryParameters(
     ConsistencyLevel Consistency,
     IReadOnlyList<BoundValue> Values,
-    IReadOnlyList<string>? Names,
     bool SkipMetadata,
     int? PageSize,
     byte[]? PagingState,

@@ -123,15 +123,6 @@ internal static class MetadataWriter
                 writer.Short(0x22);
                 Type(writer, set.Element);
                 break;
-            case TupleType tuple:
-                writer.Short(0x31);
-                writer.Short(tuple.Elements.Count);
-                foreach (var element in tuple.Elements)
-                {
-                    Type(writer, element);
-                }
-
-                break;
             default:
                 throw new NotSupportedException(type.ToString());
         }

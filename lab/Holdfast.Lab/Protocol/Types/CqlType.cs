@@ -5,7 +5,6 @@ namespace Holdfast.Lab.Protocol.Types;
 /// </summary>
 internal abstract record CqlType
 {
-    public static readonly NativeType Ascii = new(NativeKind.Ascii);
     public static readonly NativeType Bigint = new(NativeKind.Bigint);
     public static readonly NativeType Blob = new(NativeKind.Blob);
     public static readonly NativeType Boolean = new(NativeKind.Boolean);
@@ -13,14 +12,11 @@ internal abstract record CqlType
     public static readonly NativeType Inet = new(NativeKind.Inet);
     public static readonly NativeType Int = new(NativeKind.Int);
     public static readonly NativeType Text = new(NativeKind.Text);
-    public static readonly NativeType Timestamp = new(NativeKind.Timestamp);
     public static readonly NativeType Timeuuid = new(NativeKind.Timeuuid);
     public static readonly NativeType Uuid = new(NativeKind.Uuid);
 
     /// <summary>Set on a collection whose elements cannot be changed one by one.</summary>
     public virtual bool IsFrozen => false;
-
-    public virtual bool IsCollection => false;
 
     /// <summary>How it is written in CQL.</summary>
     public sealed override string ToString() => IsFrozen ? $"frozen<{Describe()}>" : Describe();
@@ -43,16 +39,12 @@ internal sealed record ListType(CqlType Element, bool Frozen) : CqlType
 {
     public override bool IsFrozen => Frozen;
 
-    public override bool IsCollection => true;
-
     protected override string Describe() => $"list<{Element}>";
 }
 
 internal sealed record SetType(CqlType Element, bool Frozen) : CqlType
 {
     public override bool IsFrozen => Frozen;
-
-    public override bool IsCollection => true;
 
     protected override string Describe() => $"set<{Element}>";
 }
@@ -61,19 +53,5 @@ internal sealed record MapType(CqlType Key, CqlType Value, bool Frozen) : CqlTyp
 {
     public override bool IsFrozen => Frozen;
 
-    public override bool IsCollection => true;
-
     protected override string Describe() => $"map<{Key}, {Value}>";
-}
-
-/// <summary>Always frozen.</summary>
-internal sealed record TupleType(IReadOnlyList<CqlType> Elements) : CqlType
-{
-    public override bool IsFrozen => true;
-
-    public bool Equals(TupleType? other) => other is not null && Elements.SequenceEqual(other.Elements);
-
-    public override int GetHashCode() => Elements.Count;
-
-    protected override string Describe() => $"tuple<{string.Join(", ", Elements)}>";
 }

@@ -21,15 +21,15 @@ public sealed class ClientFuzzTests(ITestOutputHelper output)
     private static readonly string[] Statements =
     [
         "SELECT value, TTL(value), WRITETIME(value) FROM f.t WHERE key = ? LIMIT ?",
-        "SELECT count(*) FROM f.t WHERE key IN (?, 'a', :name)",
+        "SELECT token(key), key FROM f.t WHERE token(key) > ?",
         "INSERT INTO f.t (key, value) VALUES (?, ?) USING TTL ? AND TIMESTAMP ?",
         "UPDATE f.t USING TTL ? SET value = ? WHERE key = ?",
-        "DELETE value FROM f.t USING TIMESTAMP ? WHERE key = ?",
+        "DELETE FROM f.t USING TIMESTAMP ? WHERE key = ?",
         "SELECT * FROM system.local", "SELECT * FROM system.peers_v2", "SELECT * FROM system_schema.columns WHERE keyspace_name = ?",
-        "CREATE TABLE f.u (a int, b uuid, c map<text, int>, d set<inet>, PRIMARY KEY (a, b)) WITH comment = 'x'",
-        "INSERT INTO f.u (a, b, c, d) VALUES (?, ?, {'a': 1}, {'127.0.0.1'})", "DROP TABLE f.u", "USE f", "TRUNCATE f.t",
+        "CREATE TABLE f.u (a int, b text, c bigint, d blob, PRIMARY KEY (a, b)) WITH gc_grace_seconds = 1",
+        "INSERT INTO f.u (a, b, c, d) VALUES (?, ?, 1, 0x00)", "USE f", "TRUNCATE f.t",
         "BEGIN BATCH INSERT INTO f.t (key) VALUES ('a') APPLY BATCH",
-        "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}", "DROP KEYSPACE g",
+        "CREATE KEYSPACE g WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}",
     ];
 
     [Theory]

@@ -40,24 +40,10 @@ public sealed class RefusedRequestTests
         Assert.Equal(0, lab.Cluster[1].Process!.Gate.InFlight);
     }
 
-    [Theory]
-    [InlineData("key", 2)]
-    [InlineData("kye", 0x2200)]
-    public void A_marker_whose_name_nobody_gave_is_refused(string name, int code)
-    {
-        var answer = lab.Ask(lab.Client, lab.Client.QueryNamed("SELECT * FROM s.t WHERE key = :key", (name, "a")));
-        Assert.Equal(code, answer.Code);
-        if (answer.IsError)
-        {
-            Assert.Equal("Invalid amount of bind variables", answer.Message);
-        }
-    }
-
     [Fact]
-    public void Of_a_name_given_twice_the_first_value_counts()
+    public void Named_values_are_refused()
     {
-        lab.Ask(lab.Client.Query("INSERT INTO s.t (key, value) VALUES ('one', 0x01)"), FrameLab.Result);
-        var found = lab.Ask(lab.Client, lab.Client.QueryNamed("SELECT key FROM s.t WHERE key = :key", ("key", "one"), ("key", "two")));
-        Assert.EndsWith("one", found.Printable, StringComparison.Ordinal);
+        var refused = lab.Ask(lab.Client.QueryNamed("SELECT key FROM s.t WHERE key = ?", ("key", "one")), FrameLab.Error);
+        Assert.Equal("Named values are not part of the lab", refused.Message);
     }
 }

@@ -138,7 +138,7 @@ public sealed class TransactionTests
     }
 
     [Theory]
-    [InlineData("UPDATE ks.t SET kind = 1 WHERE key = 0x00 IF EXISTS", "not part of the lab")]
+    [InlineData("UPDATE ks.t SET kind = 1 WHERE key = 0x00 IF EXISTS", "ends too early")]
     [InlineData("UPDATE ks.t SET kind = 1 WHERE key = 0x00 IF version > 1", "not part of the lab")]
     [InlineData("DELETE FROM ks.t WHERE key = 0x00 IF version = 1", "not part of the lab")]
     [InlineData("UPDATE ks.t USING TIMESTAMP 1 SET kind = 1 WHERE key = 0x00 IF version = 1", "custom timestamp")]

@@ -182,6 +182,21 @@ internal sealed class WireClient : IClientChannel, IMemoryClient
         /// <summary>Of an ERROR: the message after the code.</summary>
         public string Message => Encoding.UTF8.GetString(Body, 6, BinaryPrimitives.ReadUInt16BigEndian(Body.AsSpan(4)));
 
+        /// <summary>Of a ROWS result with one column of a native type, whose keyspace, table, name and type precede the count.</summary>
+        public int RowCount
+        {
+            get
+            {
+                var at = 12;
+                for (var i = 0; i < 3; i++)
+                {
+                    at += 2 + BinaryPrimitives.ReadUInt16BigEndian(Body.AsSpan(at));
+                }
+
+                return BinaryPrimitives.ReadInt32BigEndian(Body.AsSpan(at + 2));
+            }
+        }
+
         /// <summary>Of a PREPARED result: the statement's id.</summary>
         public byte[] PreparedId => Body.AsSpan(6, BinaryPrimitives.ReadUInt16BigEndian(Body.AsSpan(4))).ToArray();
     }

@@ -12,7 +12,6 @@ public sealed class BootstrappingTests
 
     [Theory]
     [InlineData("SELECT value FROM s.t WHERE key = 'a'", true)]
-    [InlineData("SELECT value FROM s.t WHERE key IN ('a', 'b')", true)]
     [InlineData("SELECT value FROM s.t", false)]
     [InlineData("INSERT INTO s.t (key, value) VALUES ('a', 0x00)", false)]
     [InlineData("DELETE FROM s.t WHERE key = 'a'", false)]

@@ -75,7 +75,7 @@ public sealed class ForgottenDeletesTests
     private void Insert(WireClient client, string key, ushort level) =>
         Ask(client, client.Query($"INSERT INTO s.t (key, value) VALUES ('{key}', 0x00)", level));
 
-    private int CountAt(WireClient client, ushort level) => Ask(client, client.Query("SELECT count(*) FROM s.t", level)).Body[^1];
+    private int CountAt(WireClient client, ushort level) => Ask(client, client.Query("SELECT key FROM s.t", level)).RowCount;
 
     private WireClient.Frame Ask(WireClient client, short stream)
     {

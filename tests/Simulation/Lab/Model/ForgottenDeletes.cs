@@ -33,7 +33,7 @@ internal sealed class ForgottenDeletes(
         compacts();
         foreach (var (key, node, newest, deletedAt) in before.Where(b => NewestOf(b.Node, b.Key) < b.Newest))
         {
-            if (deletedAt > cluster.Scheduler.UtcNow.ToUnixTimeSeconds() - table.Parameters.GcGraceSeconds + MostSkewSeconds)
+            if (deletedAt > cluster.Scheduler.UtcNow.ToUnixTimeSeconds() - table.GraceSeconds + MostSkewSeconds)
             {
                 violate($"{node.Name} forgot what was there of {key} before its grace was over");
             }

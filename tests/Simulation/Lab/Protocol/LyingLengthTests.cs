@@ -37,7 +37,6 @@ public sealed class LyingLengthTests
 
     [Theory]
     [InlineData("04 00 0002 07 0000000c | 00000001 53 0006 01 ffff 0000")] // 65,535 values
-    [InlineData("04 00 0002 07 0000000c | 00000001 53 0006 41 ffff 0000")] // with names
     [InlineData("04 00 0002 07 00000008 | 7fffffff 53 0006 00")] // a query of 2 GB
     [InlineData("04 00 0002 0b 00000002 | ffff")] // 65,535 events
     [InlineData("04 04 0002 07 00000002 | ffff")] // a payload of 65,535 entries

@@ -31,13 +31,12 @@ public sealed class RequestTests
     }
 
     [Fact]
-    public void Values_may_be_null_not_set_or_named()
+    public void Values_may_be_null_or_not_set()
     {
-        var parameters = Query(4, "04 00 0002 07 00000027 | 00000001 53 0001 41 0003 | 0001 61 ffffffff | 0001 62 fffffffe | 0001 63 00000001 07").Parameters;
+        var parameters = Query(4, "04 00 0002 07 00000017 | 00000001 53 0001 01 0003 | ffffffff | fffffffe | 00000001 07").Parameters;
         Assert.True(parameters.Values[0].IsNull);
         Assert.True(parameters.Values[1].IsUnset);
         Assert.Equal([7], parameters.Values[2].Bytes);
-        Assert.Equal(["a", "b", "c"], parameters.Names);
     }
 
     [Fact]

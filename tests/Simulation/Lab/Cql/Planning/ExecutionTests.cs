@@ -1,8 +1,6 @@
 using Holdfast.Lab.Cql;
 using Holdfast.Lab.Cql.Planning;
-using Holdfast.Lab.Cql.Types;
 using Holdfast.Lab.Protocol;
-using Holdfast.Lab.Protocol.Types;
 using Xunit;
 using static Holdfast.Lab.Tests.Cql.Planning.SingleReplica;
 
@@ -11,7 +9,7 @@ namespace Holdfast.Lab.Tests.Cql.Planning;
 public sealed class ExecutionTests
 {
     private const string Values = "CREATE TABLE ks.values (key text PRIMARY KEY, value text)";
-    private const string Events = "CREATE TABLE ks.events (a text, b int, c int, v int, PRIMARY KEY ((a, b), c)) WITH CLUSTERING ORDER BY (c DESC)";
+    private const string Events = "CREATE TABLE ks.events (a text, c text, v int, PRIMARY KEY (a, c))";
 
     [Fact]
     public void What_was_written_is_read_until_its_ttl_is_over()
@@ -46,7 +44,7 @@ public sealed class ExecutionTests
         replica.Run("UPDATE ks.values USING TIMESTAMP ? AND TTL ? SET value = ? WHERE key = ?", Bigint(9), Int(1), Text("old"), Text("k"));
         Assert.Equal("new 60 10", replica.Show("SELECT value, TTL(value), WRITETIME(value) FROM ks.values WHERE key = 'k'"));
         replica.NowMicros += 60_000_000;
-        Assert.Equal("0", replica.Show("SELECT count(*) FROM ks.values"));
+        Assert.Equal("", replica.Show("SELECT key FROM ks.values"));
     }
 
     [Fact]
@@ -54,7 +52,7 @@ public sealed class ExecutionTests
     {
         SingleReplica replica = new(Values);
         var plan = (MutationPlan)replica.Bind("INSERT INTO ks.values (key, value) VALUES ('k', 'v')", 77);
-        Assert.Equal(77, plan.Mutations[0].Update.Rows[0].Cells[0].Timestamp);
+        Assert.Equal(77, plan.Mutation.Update.Rows[0].Cells[0].Timestamp);
     }
 
     [Fact]
@@ -63,8 +61,9 @@ public sealed class ExecutionTests
         SingleReplica replica = new(Values);
         replica.Run("INSERT INTO ks.values (key, value) VALUES ('inserted', 'v')");
         replica.Run("UPDATE ks.values SET value = 'v' WHERE key = 'updated'");
-        replica.Run("DELETE value FROM ks.values WHERE key IN ('inserted', 'updated')");
-        Assert.Equal("inserted null", replica.Show("SELECT key, value FROM ks.values WHERE key IN ('inserted', 'updated')"));
+        replica.Run("UPDATE ks.values SET value = null WHERE key = 'inserted'");
+        replica.Run("UPDATE ks.values SET value = null WHERE key = 'updated'");
+        Assert.Equal("inserted null", replica.Show("SELECT key, value FROM ks.values"));
     }
 
     [Fact]
@@ -79,89 +78,50 @@ public sealed class ExecutionTests
     }
 
     [Fact]
-    public void A_table_s_default_ttl_holds_unless_the_statement_says_otherwise()
-    {
-        SingleReplica replica = new(Values + " WITH default_time_to_live = 100");
-        replica.Run("INSERT INTO ks.values (key, value) VALUES ('default', 'v')");
-        replica.Run("INSERT INTO ks.values (key, value) VALUES ('never', 'v') USING TTL 0");
-        replica.Run("INSERT INTO ks.values (key, value) VALUES ('unset', 'v') USING TTL ?", BoundValue.Unset);
-        Assert.Equal(
-            "100 | null | 100", replica.Show("SELECT TTL(value) FROM ks.values WHERE key IN ('default', 'never', 'unset')"));
-    }
-
-    [Fact]
-    public void Rows_of_a_partition_come_in_their_clustering_order_or_against_it()
+    public void Rows_of_a_partition_come_in_their_clustering_order()
     {
         SingleReplica replica = new(Events);
-        foreach (int c in new[] { 2, -1, 3 })
+        foreach (string c in new[] { "b", "aa", "c" })
         {
-            replica.Run("INSERT INTO ks.events (a, b, c, v) VALUES ('a', 1, ?, ?)", Int(c), Int(c * 10));
+            replica.Run("INSERT INTO ks.events (a, c, v) VALUES ('a', ?, ?)", Text(c), Int(c.Length));
         }
 
-        const string where = "FROM ks.events WHERE a = 'a' AND b = 1";
-        Assert.Equal("3 30 | 2 20 | -1 -10", replica.Show($"SELECT c, v {where}"));
-        Assert.Equal("-1 | 2", replica.Show($"SELECT c {where} ORDER BY c ASC LIMIT 2"));
-        Assert.Equal("2 | -1", replica.Show($"SELECT c {where} AND c < 3"));
-        Assert.Equal("2", replica.Show($"SELECT c {where} AND c = 2"));
-        Assert.Equal("3", replica.Show($"SELECT count(*) {where}"));
-        replica.Run("DELETE FROM ks.events WHERE a = 'a' AND b = 1 AND c = 2");
-        Assert.Equal("3 | -1", replica.Show($"SELECT c {where}"));
-        replica.Run("DELETE FROM ks.events WHERE a = 'a' AND b = 1");
-        Assert.Equal("0", replica.Show($"SELECT count(*) {where}"));
+        const string where = "FROM ks.events WHERE a = 'a'";
+        Assert.Equal("aa 2 | b 1 | c 1", replica.Show($"SELECT c, v {where}"));
+        Assert.Equal("aa | b", replica.Show($"SELECT c {where} LIMIT 2"));
+        Assert.Equal("b", replica.Show($"SELECT c {where} AND c = 'b'"));
+
+        replica.Run($"DELETE {where} AND c = 'b'");
+        Assert.Equal("aa | c", replica.Show($"SELECT c {where}"));
+        replica.Run($"DELETE {where}");
+        Assert.Equal("", replica.Show($"SELECT c {where}"));
     }
 
     [Fact]
-    public void A_scan_counts_limits_and_filters_when_it_is_allowed_to()
+    public void A_scan_goes_from_after_one_token_up_to_another()
     {
-        SingleReplica replica = new(Events);
+        SingleReplica replica = new(Values);
         for (int i = 0; i < 6; i++)
         {
-            replica.Run("INSERT INTO ks.events (a, b, c, v) VALUES (?, 0, ?, ?)", Text($"k{i / 2}"), Int(i), Int(i));
+            replica.Run("INSERT INTO ks.values (key) VALUES (?)", Text($"k{i}"));
         }
 
-        Assert.Equal("6", replica.Show("SELECT count(*) FROM ks.events"));
-        Assert.Equal(4, replica.Run("SELECT * FROM ks.events LIMIT 4").Rows.Count);
-        Assert.Equal(3, replica.Run("SELECT DISTINCT a, b FROM ks.events").Rows.Count);
-        Assert.Equal(3, replica.Run("SELECT a FROM ks.events PER PARTITION LIMIT 1").Rows.Count);
-        Assert.Equal("5", replica.Show("SELECT v FROM ks.events WHERE v > 4 ALLOW FILTERING"));
-        long middle = long.Parse(replica.Show("SELECT token(a, b) FROM ks.events LIMIT 1"), System.Globalization.CultureInfo.InvariantCulture);
-        Assert.Equal("4", replica.Show($"SELECT count(*) FROM ks.events WHERE token(a, b) > {middle}"));
-        replica.Run("TRUNCATE ks.events");
-        Assert.Equal("0", replica.Show("SELECT count(*) FROM ks.events"));
+        const string scan = "SELECT token(key) FROM ks.values";
+        string[] tokens = replica.Show(scan).Split(" | ");
+        Assert.Equal(6, tokens.Length);
+        Assert.Equal(tokens[..4], replica.Show($"{scan} LIMIT 4").Split(" | "));
+        Assert.Equal(tokens[2..5], replica.Show($"{scan} WHERE token(key) > {tokens[1]} AND token(key) <= {tokens[4]}").Split(" | "));
+        replica.Run("TRUNCATE ks.values");
+        Assert.Equal("", replica.Show(scan));
     }
 
     [Fact]
-    public void An_IN_marker_takes_a_list()
+    public void Functions_name_their_columns_as_Cassandra_does()
     {
         SingleReplica replica = new(Values);
-        replica.Run("INSERT INTO ks.values (key, value) VALUES ('a', '1')");
-        replica.Run("INSERT INTO ks.values (key, value) VALUES ('b', '2')");
-        var list = BoundValue.Of(CqlValue.List([CqlValue.Text("b"), CqlValue.Text("a"), CqlValue.Text("x"), CqlValue.Text("a")]));
-        Assert.Equal("1 | 2", replica.Show("SELECT value FROM ks.values WHERE key IN ?", list));
-    }
-
-    [Fact]
-    public void Aliases_and_functions_name_their_columns_as_Cassandra_does()
-    {
-        SingleReplica replica = new(Values);
-        var columns = replica.Prepare(
-            "SELECT value AS v, TTL(value), writetime(value), count(*), toTimestamp(now()) FROM ks.values").ResultColumns;
-        Assert.Equal(
-            ["v", "ttl(value)", "writetime(value)", "count", "system.totimestamp(system.now())"], columns.Select(c => c.Name));
-        Assert.Equal("text int bigint bigint timestamp", string.Join(' ', columns.Select(c => c.Type)));
-    }
-
-    [Fact]
-    public void Collections_and_functions_of_time_can_be_stored()
-    {
-        SingleReplica replica = new("CREATE TABLE ks.t (k int PRIMARY KEY, s set<int>, m map<text, int>, l list<text>, t timestamp, u timeuuid)");
-        replica.Run("INSERT INTO ks.t (k, s, m, l, t, u) VALUES (1, {3, 1, 3}, {'b': 2, 'a': ?}, ['x'], toTimestamp(now()), now())", Int(1));
-        var row = replica.Run("SELECT s, m, l, t, u FROM ks.t WHERE k = 1").Rows[0];
-        Assert.Equal(CqlValue.List([CqlValue.Int(1), CqlValue.Int(3)]), row[0]);
-        Assert.Equal(CqlValue.Collection(2, [CqlValue.Text("a"), CqlValue.Int(1), CqlValue.Text("b"), CqlValue.Int(2)]), row[1]);
-        Assert.Equal(CqlValue.List([CqlValue.Text("x")]), row[2]);
-        Assert.Equal(CqlValue.Bigint(1_700_000_000_000), row[3]);
-        Assert.Null(ValueValidator.Refuse(CqlType.Timeuuid, row[4]));
+        var columns = replica.Prepare("SELECT value, TTL(value), writetime(value), token(key), now() FROM ks.values").ResultColumns;
+        Assert.Equal(["value", "ttl(value)", "writetime(value)", "system.token(key)", "system.now()"], columns.Select(c => c.Name));
+        Assert.Equal("text int bigint bigint timeuuid", string.Join(' ', columns.Select(c => c.Type)));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class PreparedStatementTests
 {
     private static readonly SingleReplica Replica = new(
         "CREATE TABLE ks.values (key text PRIMARY KEY, value blob)",
-        "CREATE TABLE ks.wide (a int, b text, c int, v blob, PRIMARY KEY ((a, b), c))");
+        "CREATE TABLE ks.wide (a int, b text, v blob, PRIMARY KEY (a, b))");
 
     [Fact]
     public void An_id_is_the_MD5_of_keyspace_and_query()
@@ -22,11 +22,11 @@ public sealed class PreparedStatementTests
     [Fact]
     public void Markers_are_described_in_their_order()
     {
-        var variables = Replica.Prepare("INSERT INTO ks.values (value, key) VALUES (?, :id) USING TTL ? AND TIMESTAMP ?").Variables;
+        var variables = Replica.Prepare("INSERT INTO ks.values (value, key) VALUES (?, ?) USING TTL ? AND TIMESTAMP ?").Variables;
         Assert.Equal(
             [
                 new ColumnSpec("ks", "values", "value", CqlType.Blob),
-                new ColumnSpec("ks", "values", "id", CqlType.Text),
+                new ColumnSpec("ks", "values", "key", CqlType.Text),
                 new ColumnSpec("ks", "values", "[ttl]", CqlType.Int),
                 new ColumnSpec("ks", "values", "[timestamp]", CqlType.Bigint),
             ],
@@ -35,18 +35,18 @@ public sealed class PreparedStatementTests
     }
 
     [Fact]
-    public void The_partition_key_s_markers_are_given_only_when_all_of_it_is_markers()
+    public void The_partition_key_s_marker_is_given_only_when_it_has_one()
     {
-        Assert.Equal([2, 0], Replica.Prepare("SELECT v FROM ks.wide WHERE b = ? AND c = ? AND a = ?").Variables.PartitionKeyIndexes);
-        Assert.Empty(Replica.Prepare("SELECT v FROM ks.wide WHERE b = 'x' AND a = ?").Variables.PartitionKeyIndexes);
-        Assert.Empty(Replica.Prepare("SELECT value FROM ks.values WHERE key IN ?").Variables.PartitionKeyIndexes);
+        Assert.Equal([1], Replica.Prepare("SELECT v FROM ks.wide WHERE b = ? AND a = ?").Variables.PartitionKeyIndexes);
+        Assert.Empty(Replica.Prepare("SELECT v FROM ks.wide WHERE b = ? AND a = 1").Variables.PartitionKeyIndexes);
+        Assert.Empty(Replica.Prepare("SELECT value FROM ks.values WHERE token(key) > ?").Variables.PartitionKeyIndexes);
     }
 
     [Fact]
-    public void Markers_of_lists_limits_and_tokens_have_names_of_their_own()
+    public void Markers_of_limits_and_tokens_have_names_of_their_own()
     {
-        var specs = Replica.Prepare("SELECT value FROM ks.values WHERE key IN ? LIMIT ?").Variables.Specs;
-        Assert.Equal("in(key) frozen<list<text>>, [limit] int", string.Join(", ", specs.Select(s => $"{s.Name} {s.Type}")));
+        var specs = Replica.Prepare("SELECT value FROM ks.values LIMIT ?").Variables.Specs;
+        Assert.Equal("[limit] int", string.Join(", ", specs.Select(s => $"{s.Name} {s.Type}")));
         specs = Replica.Prepare("SELECT value FROM ks.values WHERE token(key) > ?").Variables.Specs;
         Assert.Equal("partition key token", specs[0].Name);
     }
@@ -58,21 +58,5 @@ public sealed class PreparedStatementTests
         Assert.Equal(id, Replica.Prepare("SELECT value FROM ks.values WHERE key = ?").ResultMetadataId);
         Assert.NotEqual(id, Replica.Prepare("SELECT key FROM ks.values").ResultMetadataId);
         Assert.Equal(16, id.Length);
-    }
-
-    [Fact]
-    public void Values_with_names_find_their_markers()
-    {
-        var variables = Replica.Prepare("INSERT INTO ks.values (key, value) VALUES (:k, :v)").Variables;
-        var ordered = variables.Order([("v", BoundValue.Of([2])), ("k", BoundValue.Of([1]))]);
-        Assert.Equal([1, 2], ordered.Select(v => v.Bytes![0]));
-    }
-
-    [Fact]
-    public void A_composite_key_is_lengths_bytes_and_zeros()
-    {
-        var plan = (ReadPlan)Replica.Bind("SELECT v FROM ks.wide WHERE a = 1 AND b = 'xy'");
-        Assert.Equal("000400000001000002787900", Convert.ToHexStringLower(plan.Keys![0].Bytes));
-        Assert.Equal(Murmur3Partitioner.Token(plan.Keys[0].Bytes), plan.Keys[0].Token);
     }
 }

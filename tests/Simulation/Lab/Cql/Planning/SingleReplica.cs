@@ -42,16 +42,12 @@ internal sealed class SingleReplica
         switch (Bind(query, values))
         {
             case ReadPlan read:
-                var found = read.Keys is { } keys
-                    ? keys.Select(k => store.Read(read.Table.Id, k)).OfType<PartitionData>()
+                var found = read.Key is { } key
+                    ? new[] { store.Read(read.Table.Id, key) }.OfType<PartitionData>()
                     : store.Scan(read.Table.Id);
                 return read.Rows.FromPartitions(found, NowMicros / 1_000_000);
             case MutationPlan write:
-                foreach (var mutation in write.Mutations)
-                {
-                    store.Apply(mutation, TimeSpan.Zero);
-                }
-
+                store.Apply(write.Mutation, TimeSpan.Zero);
                 break;
             case SchemaPlan schema:
                 Schema = new SchemaChanger(["dc1", "dc2"], NowMicros).Apply(Schema, schema.Statement, schema.UsedKeyspace).Schema;

@@ -22,15 +22,15 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
 
     private static readonly string[] Valid =
     [
-        "CREATE TABLE ks.t (a text, b int, v blob, PRIMARY KEY ((a, b), c)) WITH comment = 'x' AND compaction = {'class': 'y'}",
+        "CREATE TABLE ks.t (a text, b int, v frozen<map<text, blob>>, PRIMARY KEY (a, b)) WITH gc_grace_seconds = 1",
         "INSERT INTO kask.values (key, value) VALUES (?, 0xCAFE) USING TTL ? AND TIMESTAMP 12",
-        "SELECT value, TTL(value) AS t, count(*) FROM kask.values WHERE key IN ('a', :b) AND token(k) > 5 LIMIT 3 ALLOW FILTERING;",
-        "UPDATE t USING TTL 3 SET a = {1: 2}, b += [1], c = c - {3} WHERE k = 1 IF EXISTS",
-        "BEGIN UNLOGGED BATCH DELETE a, b[1] FROM t WHERE k = $$x$$; APPLY BATCH",
+        "SELECT value, TTL(value), now() FROM kask.values WHERE key = 'a' AND token(k) > 5 LIMIT 3;",
+        "UPDATE t USING TTL 3 SET a = 1, b = null WHERE k = 1 IF b = ?",
+        "CREATE KEYSPACE IF NOT EXISTS \"k\" WITH replication = {'class': 'x', 'y': 3}",
     ];
 
     [Fact]
-    public void Whatever_the_text_the_parser_reads_it_or_refuses_it_as_Cassandra_would()
+    public void Whatever_the_text_the_parser_reads_it_or_refuses_it()
     {
         output.WriteLine($"seed {Seed}");
         Random random = new(Seed);

@@ -8,21 +8,18 @@ namespace Holdfast.Lab.Tests.Cql.Syntax;
 public sealed class SyntaxErrorTests
 {
     [Theory]
-    [InlineData("FOO", "line 1:0 no viable alternative at input 'FOO' ([FOO])")]
-    [InlineData("FOO BAR", "line 1:0 no viable alternative at input 'FOO' ([FOO]...)")]
-    [InlineData("", "line 0:-1 no viable alternative at input '<EOF>'")]
-    [InlineData("SELECT * FORM t", "line 1:9 mismatched input 'FORM' expecting K_FROM (SELECT * [FORM]...)")]
-    [InlineData("SELECT * FROM", "line 0:-1 no viable alternative at input '<EOF>'")]
-    [InlineData("SELECT * FROM t WHERE", "line 0:-1 no viable alternative at input '<EOF>'")]
-    [InlineData("CREATE FOO x", "line 1:7 no viable alternative at input 'FOO' ([CREATE] FOO...)")]
-    [InlineData("SELECT * FROM t WHERE k = 1 foo", "line 1:28 mismatched input 'foo' expecting EOF (...t WHERE k = 1 [foo])")]
-    [InlineData("SELECT *\nFROM t WHERE k = 'x", "line 2:19 mismatched character '<EOF>' expecting '''")]
-    [InlineData("SELECT # FROM t", "line 1:7 no viable alternative at character '#'")]
-    [InlineData("SELECT * FROM ?", "Bind variables cannot be used for table names")]
-    [InlineData("INSERT INTO t (a) VALUES (1", "line 0:-1 mismatched input '<EOF>' expecting ')'")]
-    [InlineData("DROP TABLE table", "line 1:11 no viable alternative at input 'table' (DROP TABLE [table])")]
-    [InlineData("UPDATE t SET a = b WHERE k = 1", "line 1:19 no viable alternative at input 'WHERE' (UPDATE t SET a = [b] WHERE...)")]
-    public void A_syntax_error_says_where_and_what_as_Cassandra_does(string query, string message)
+    [InlineData("FOO", "The first word begins no statement")]
+    [InlineData("", "The statement ends too early")]
+    [InlineData("INSERT INTO t (a) VALUES (1", "The statement ends too early")]
+    [InlineData("SELECT * FORM t", "'form' at 9 is wrong, or not part of the lab")]
+    [InlineData("SELECT * FROM table", "'table' at 14 is wrong, or not part of the lab")]
+    [InlineData("SELECT * FROM t WHERE k = 'x", "''' at 26 is wrong, or not part of the lab")]
+    [InlineData("SELECT count(*) FROM t", "'(' at 12 is wrong, or not part of the lab")]
+    [InlineData("SELECT * FROM t WHERE k IN (1)", "'in' at 24 is wrong, or not part of the lab")]
+    [InlineData("SELECT * FROM t ORDER BY k", "'order' at 16 is wrong, or not part of the lab")]
+    [InlineData("INSERT INTO t (k) VALUES (1) IF NOT EXISTS", "'if' at 29 is wrong, or not part of the lab")]
+    [InlineData("CREATE TABLE t (k int PRIMARY KEY) WITH comment = 'x'", "'with' at 35 is wrong, or not part of the lab")]
+    public void What_the_lab_cannot_read_is_refused(string query, string message)
     {
         CqlException refused = Assert.Throws<CqlException>(() => Parser.Parse(query));
         Assert.Equal(ErrorCode.Syntax, refused.Code);
@@ -30,12 +27,7 @@ public sealed class SyntaxErrorTests
     }
 
     [Theory]
-    [InlineData("SELECT * FROM t WHERE k = ", "[", "]")]
-    [InlineData("INSERT INTO t (a) VALUES (", "{", "}")]
-    [InlineData("INSERT INTO t (a) VALUES (", "f(", ")")]
     [InlineData("CREATE TABLE t (a ", "list<", ">")]
-    [InlineData("SELECT ", "f(", ")")]
-    [InlineData("SELECT * FROM t WHERE ", "(", ")")]
     public void Deep_nesting_is_refused_before_it_can_exhaust_the_stack(string before, string open, string close)
     {
         string query = before + string.Concat(Enumerable.Repeat(open, 100_000)) + string.Concat(Enumerable.Repeat(close, 100_000));
