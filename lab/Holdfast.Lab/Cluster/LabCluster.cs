@@ -3,7 +3,6 @@ using Holdfast.Lab.Cluster.Internode;
 using Holdfast.Lab.Cluster.Judging;
 using Holdfast.Lab.Cluster.Topology;
 using Holdfast.Lab.Cql.Schema;
-using Holdfast.Lab.Cql.SystemTables;
 using Holdfast.Lab.Simulation;
 
 namespace Holdfast.Lab.Cluster;
@@ -106,14 +105,6 @@ internal sealed class LabCluster
         var keyspace = LatestSchema().Keyspaces.FirstOrDefault(k => k.Tables.Values.Any(t => t.Id == table));
         return keyspace is null ? UnknownReplication : SchemaSync.ToTopology(keyspace.Replication, nodes.Count);
     }
-
-    /// <summary>The same by a keyspace's name; null when no disk has it.</summary>
-    public Replication? FindReplication(string keyspace) =>
-        LatestSchema().FindKeyspace(keyspace) is { } found ? SchemaSync.ToTopology(found.Replication, nodes.Count) : null;
-
-    /// <summary>The keyspaces that clients made, by the latest schema that any disk has.</summary>
-    public IReadOnlyList<string> ClientKeyspaces() =>
-        [.. LatestSchema().Keyspaces.Select(k => k.Name).Where(n => SystemKeyspaces.All.All(s => s.Name != n)).Order(StringComparer.Ordinal)];
 
     public Guid NewHostId() => randomness.NextGuid();
 

@@ -21,7 +21,6 @@ internal enum ParameterKind
 {
     Duration,
     Share,
-    Text,
     Nodes,
     Flag,
 

@@ -16,7 +16,6 @@ internal static class ProcessFaults
         new("kill", "SIGKILL: no goodbye; healing starts it", [SkipWaits], t => EndUntilHealed(t, Ending.Killed)),
         new("power-loss", "power gone: connections vanish, the last seconds of the commit log too; healing starts it", [SkipWaits],
             t => EndUntilHealed(t, Ending.PowerLost)),
-        new("start", "starts what is down", [SkipWaits], t => Each(t, node => Start(node, t.Arguments.Flag("skip-waits")))),
         new("reboot", "a clean reboot", [Down, SkipWaits], t => Reboot(t, Ending.Stopped)),
         new("reboot-hard", "a hard reboot: connections vanish without a packet", [Down, SkipWaits], t => Reboot(t, Ending.PowerLost)),
         new("pause", "SIGSTOP: stands still until healed, then goes on with everything that waited", [], Pause),
@@ -37,14 +36,6 @@ internal static class ProcessFaults
     {
         var outage = node.HoldDown(ending);
         target.After(target.Arguments.Duration("down"), () => node.LetGo(outage, options));
-    }
-
-    private static void Start(Node node, bool skipWaits)
-    {
-        if (node.Process is null)
-        {
-            node.Run(new StartOptions { SkipWaits = skipWaits });
-        }
     }
 
     private static Action EndUntilHealed(FaultTarget target, Ending ending)

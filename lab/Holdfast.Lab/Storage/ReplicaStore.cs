@@ -73,22 +73,6 @@ internal sealed class ReplicaStore(CommitLogSync sync)
         }
     }
 
-    /// <summary>Forgets tombstones whose grace is over: what a flush and a compaction of everything do. The result is on disk.</summary>
-    public void Purge(Guid table, long nowSeconds, long graceSeconds)
-    {
-        if (!tables.TryGetValue(table, out var store))
-        {
-            return;
-        }
-
-        foreach (var partition in store.Scan().ToList())
-        {
-            store.Put(partition.Key, Purger.Purge(partition, nowSeconds, graceSeconds));
-        }
-
-        unsynced.Forget(table);
-    }
-
     /// <summary>The log is on disk: a clean stop or a drain.</summary>
     public void Sync(TimeSpan now) => unsynced.Sync(now);
 

@@ -29,7 +29,6 @@ internal static class ErrorTranslation
             NodeOverloaded => new ErrorResponse(ErrorCode.Overloaded, error.Message),
             NodeBroken => new ErrorResponse(ErrorCode.ServerError, error.Message),
             NodeBootstrapping => new ErrorResponse(ErrorCode.IsBootstrapping, error.Message),
-            InventedError e => e.Response,
             TruncateFailed => new ErrorResponse(ErrorCode.TruncateError, error.Message),
             _ => throw new ArgumentException($"no frame for {error.GetType().Name}", nameof(error)),
         };

@@ -31,9 +31,6 @@ internal sealed record WriteTimeoutError(
 internal sealed record CasWriteUnknownError(string Message, ConsistencyLevel Level, int Received, int BlockFor)
     : ErrorResponse(ErrorCode.CasWriteUnknown, Message);
 
-internal sealed record FunctionFailureError(string Message, string Keyspace, string Function, IReadOnlyList<string> ArgumentTypes)
-    : ErrorResponse(ErrorCode.FunctionFailure, Message);
-
 internal sealed record ReadTimeoutError(string Message, ConsistencyLevel Level, int Received, int BlockFor, bool DataPresent)
     : ErrorResponse(ErrorCode.ReadTimeout, Message);
 

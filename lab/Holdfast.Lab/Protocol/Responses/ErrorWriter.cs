@@ -31,11 +31,6 @@ internal static class ErrorWriter
             case CasWriteUnknownError cas:
                 Counts(writer, cas.Level, cas.Received, cas.BlockFor);
                 break;
-            case FunctionFailureError function:
-                writer.String(function.Keyspace);
-                writer.String(function.Function);
-                writer.StringList(function.ArgumentTypes);
-                break;
             case ReadTimeoutError timeout:
                 Counts(writer, timeout.Level, timeout.Received, timeout.BlockFor);
                 writer.Byte(timeout.DataPresent ? (byte)1 : (byte)0);

@@ -24,7 +24,6 @@ public sealed class EntrancesTests
     {
         var effect = FaultEffects.Of(kind, nodes);
         var rig = new FaultRig();
-        effect.Before(rig);
         Assert.True(!effect.ShowsAnywhere(rig), "it is there before it begins");
         var (names, arguments) = Split(effect.Words);
         var fault = rig.Faults.Apply(kind, names, [.. arguments]);

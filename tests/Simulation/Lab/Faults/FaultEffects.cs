@@ -11,7 +11,6 @@ internal static class FaultEffects
         ["stop"] = new("eqiad-1", "", r => r[r.X].Process is null && !r.Sees(Other, r.X)),
         ["kill"] = new("eqiad-1", "", r => r[r.X].Process is null && r.Sees(Other, r.X)),
         ["power-loss"] = new("eqiad-1", "", r => r[r.X].Process is null && r[r.X].IsWithoutPower),
-        ["start"] = new("eqiad-1", "", r => r[r.X].Process is not null) { Before = r => r.Cluster.Nodes.Take(2).ToList().ForEach(n => n.End(Ending.Killed)), Stays = true },
         ["reboot"] = new("eqiad-1", "down=5s", r => r[r.X].Process is not { IsOpen: true } && !r[r.X].IsWithoutPower),
         ["reboot-hard"] = new("eqiad-1", "down=5s", r => r[r.X].Process is not { IsOpen: true } && (r[r.X].IsWithoutPower || r[r.X].Process is not null)),
         ["pause"] = new("eqiad-1", "", r => r[r.X].State == NodeState.Paused && r.Read() is { Code: null, Ended: null }),
@@ -43,8 +42,6 @@ internal static class FaultEffects
         ["schema-disagreement"] = new("eqiad-1", "", r => r[Other].Process!.Gossiper.Peers[r.X].Info.SchemaVersion != r[Other].Disk.Schema.State.Version),
         ["disk-full"] = new("eqiad-1", "", r => r.Write(5).Code == 0x1500 && r.Read().Succeeded),
         ["clock-skew"] = new("eqiad-1", "by=-2s", r => r[r.X].UtcNow - r[Other].UtcNow == TimeSpan.FromSeconds(-2)),
-        ["compact"] = new("eqiad-1", "", r => r[r.X].Disk.Store.PartitionCount == 0) { Before = DeleteForgettably, Stays = true },
-        ["range-down"] = new("eqiad-1", "", r => r.Cluster.Nodes.Count(n => n.Process is null) == 3),
         ["add-node"] = new("", "dc=codfw", r => r.Cluster.Nodes is [_, _, _, _, { Name: "codfw-2", Process.IsOpen: true }]) { Stays = true },
         ["remove-node"] = new("eqiad-1", "", r => r[r.X].Process is null && r[Other].Process!.Ring.Current.Members.All(m => m.Node != r.X)) { Stays = true },
     };
@@ -52,14 +49,6 @@ internal static class FaultEffects
     public static IEnumerable<string> Kinds => All.Keys;
 
     public static FaultEffect Of(string kind, int nodes) => nodes == 1 ? All[kind] : All[kind].OnTwo();
-
-    private static void DeleteForgettably(FaultRig rig)
-    {
-        rig.Ask("CREATE TABLE kask.gone (key text PRIMARY KEY, value blob) WITH gc_grace_seconds = 1");
-        rig.Run(1);
-        rig.Ask("DELETE FROM kask.gone WHERE key = 'a'", 5);
-        rig.Run(3);
-    }
 }
 
 /// <param name="Nodes">Whom it hits, as it is typed.</param>
@@ -69,8 +58,6 @@ internal sealed record FaultEffect(string Nodes, string Arguments, Func<FaultRig
 {
     /// <summary>The nodes to look at while it hits <see cref="Nodes"/>.</summary>
     public IReadOnlyList<int> Broken { get; private init; } = [0];
-
-    public Action<FaultRig> Before { get; init; } = _ => { };
 
     /// <summary>What it did is for good.</summary>
     public bool Stays { get; init; }

@@ -30,17 +30,6 @@ public sealed class OverlappingFaultsTests
         AssertHeldByBoth(one, other, node => node.Process is null);
 
     [Fact]
-    public void A_range_s_death_does_not_end_with_a_node_s()
-    {
-        var range = lab.Fault("range-down", 0);
-        var kill = lab.Fault("kill", 1);
-        lab.Faults.Heal(range.Id);
-        Assert.Equal([true, false, true], lab.Cluster.Nodes.Select(n => n.Process is not null));
-        lab.Faults.Heal(kill.Id);
-        Assert.NotNull(lab[1].Process);
-    }
-
-    [Fact]
     public void A_reboot_s_end_does_not_start_a_node_that_is_killed_and_the_machine_that_has_power_again_refuses()
     {
         lab.Fault("reboot-hard", 0, ("down", "5s"));
@@ -58,7 +47,7 @@ public sealed class OverlappingFaultsTests
     public void Who_starts_a_node_all_the_same_ends_what_kept_it_down()
     {
         var kill = lab.Fault("kill", 0);
-        lab.Fault("start", 0);
+        lab[0].Run(new StartOptions());
         Assert.NotNull(lab[0].Process);
         lab.Fault("reboot", 0, ("down", "5s"));
         lab.Faults.Heal(kill.Id);

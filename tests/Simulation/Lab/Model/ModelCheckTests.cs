@@ -6,9 +6,6 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
 {
     private static ulong Seeds => (ulong)TestRun.Count(50, whenLong: 100, whenSoak: 500);
 
-    /// <summary>Chosen so that in a short run, too, a delete comes back.</summary>
-    private static ulong First => (ulong)TestRun.Count(41, whenLong: 1);
-
     private const string Replays = "HOLDFAST_LAB_SEED";
 
     /// <summary>With HOLDFAST_LAB_SEED set, that one seed, with all that happens in it.</summary>
@@ -18,7 +15,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
     public void No_acknowledged_write_is_unreadable_unless_the_cluster_lost_it_by_its_own_rules()
     {
         var simulated = TimeSpan.Zero;
-        int acknowledged = 0, failed = 0, judged = 0, lost = 0, lossy = 0, expired = 0, forgotten = 0, cameBack = 0;
+        int acknowledged = 0, failed = 0, judged = 0, lost = 0, lossy = 0, expired = 0;
         if (Wanted is { } wanted)
         {
             var explained = Explain(wanted, out var violations);
@@ -27,7 +24,7 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
             return;
         }
 
-        for (ulong seed = First; seed < First + Seeds; seed++)
+        for (ulong seed = 1; seed <= Seeds; seed++)
         {
             var history = new RandomHistory(seed).Run();
             if (history.Violations.Count > 0)
@@ -40,19 +37,14 @@ public sealed class ModelCheckTests(ITestOutputHelper output)
             failed += history.Failed;
             judged += history.Judged;
             expired += history.Expired;
-            forgotten += history.Forgotten;
-            cameBack += history.CameBack;
             lost += history.LostByTheCluster;
             lossy += history.LostByTheCluster > 0 ? 1 : 0;
         }
 
         output.WriteLine($"{Seeds} seeds: {acknowledged} answered well, {failed} failed, {judged} judged by the oracle, {expired} reads of what had expired; "
-            + $"{forgotten} of what was forgotten, {cameBack} of what came back by the rules; "
             + $"{lost} keys lost by the cluster in {lossy} schedules; {simulated.TotalHours:F1} h simulated");
         Assert.True(lost > 0, "no schedule lost a write: the faults that lose data did nothing");
         Assert.True(expired > 0, "no value expired");
-        Assert.True(forgotten > 0, "no compaction forgot anything");
-        Assert.True(cameBack > 0, "no delete was forgotten before all knew of it");
         Assert.True(judged > acknowledged / 2, "the oracle judged too little to prove anything");
     }
 

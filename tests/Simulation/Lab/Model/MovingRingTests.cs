@@ -19,7 +19,7 @@ public sealed class MovingRingTests(ITestOutputHelper output)
 
     private const int Keys = 12;
 
-    private static readonly string[] Beside = ["slow", "latency", "failing", "compact", "pause", "gossip-off", "overloaded"];
+    private static readonly string[] Beside = ["slow", "latency", "failing", "pause", "gossip-off", "overloaded"];
 
     private readonly SortedDictionary<string, long> acknowledged = new(StringComparer.Ordinal);
 

@@ -14,8 +14,8 @@ internal static class RandomFaults
     public static IReadOnlyList<string> Kinds { get; } =
     [
         "stop", "kill", "power-loss", "reboot", "reboot-hard", "pause", "rejoin-blind", "reimage", "gossip-off", "cut-in", "cut-out",
-        "cut", "blind-to", "loss", "latency", "cut-dc", "fail-dc-link", "slow", "disk-full", "clock-skew", "range-down", "bootstrapping",
-        "overloaded", "compact", "failing",
+        "cut", "blind-to", "loss", "latency", "cut-dc", "fail-dc-link", "slow", "disk-full", "clock-skew", "bootstrapping",
+        "overloaded", "failing",
     ];
 
     private static readonly string[] Errors = ["server-error", "write-timeout", "read-timeout", "unavailable", "write-failure", "read-failure"];

@@ -38,8 +38,6 @@ internal sealed class RandomHistory
     private readonly FaultBoard faults;
     private readonly OracleWatch watch;
     private readonly ReadChecks checks;
-    private readonly ForgottenDeletes forgotten;
-    private readonly bool compacts;
     private readonly TableMetadata table;
     private long lastTimestamp;
 
@@ -61,10 +59,8 @@ internal sealed class RandomHistory
         SessionSchema.Create(cluster, cluster.Options.Datacenters, GraceSeconds);
         table = cluster.Nodes[0].Process!.Schema.Current.FindTable(SessionSchema.Keyspace, "values")!;
         ring = cluster.Nodes[0].Process!.Ring.Current;
-        compacts = random.Chance(0.5);
         watch = new OracleWatch(cluster, replication, Violate);
-        forgotten = new ForgottenDeletes(cluster, ring, replication, table, Keys, Violate);
-        checks = new ReadChecks(scheduler, ledger, ring, replication, forgotten, Violate);
+        checks = new ReadChecks(scheduler, ledger, ring, replication, Violate);
     }
 
     public List<string> Violations { get; } = [];
@@ -81,10 +77,6 @@ internal sealed class RandomHistory
 
     public int Expired => checks.Expired;
 
-    public int Forgotten => checks.Forgotten;
-
-    public int CameBack => checks.CameBack;
-
     public int LostByTheCluster { get; private set; }
 
     public RandomHistory Run()
@@ -93,7 +85,6 @@ internal sealed class RandomHistory
         var end = scheduler.Now + Duration;
         ScheduleFaults(end);
         ScheduleOperations(end);
-        ScheduleCompactions(end);
         scheduler.RunUntil(end);
         faults.HealAll();
         CheckRecovery();
@@ -109,25 +100,9 @@ internal sealed class RandomHistory
             var request = RandomFaults.Draw(random.Pick(kinds), cluster, random);
             scheduler.At(at, () =>
             {
-                if (request.Kind == "compact")
-                {
-                    forgotten.Watch(() => faults.Apply(request));
-                    return;
-                }
-
                 faults.Apply(request);
                 checks.Applied(request.Kind);
             });
-        }
-    }
-
-    /// <summary>In half of the histories, so that deletes are forgotten and, where a replica missed one, come back.</summary>
-    private void ScheduleCompactions(TimeSpan end)
-    {
-        for (var at = scheduler.Now; compacts && at < end; at += random.Between(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(15)))
-        {
-            var node = random.Pick(cluster.Nodes).Name;
-            scheduler.At(at, () => forgotten.Watch(() => faults.Apply("compact", [node])));
         }
     }
 
@@ -233,11 +208,6 @@ internal sealed class RandomHistory
         }
 
         scheduler.RunFor(TimeSpan.FromSeconds(30));
-        if (compacts)
-        {
-            forgotten.Watch(() => faults.Apply("compact", ["all"]));
-        }
-
         foreach (var datacenter in ring.Datacenters)
         {
             var node = cluster.Nodes.First(n => n.Datacenter == datacenter);

@@ -30,15 +30,6 @@ public sealed class ErrorBodyTests
         Assert.Equal(Wire.Hex("00001700 0001 6d 0008 00000001 00000002"), Wire.Body(5, unknown));
     }
 
-    /// <summary>Keyspace 'ks', function 'f', then a string list of one: 'int'.</summary>
-    [Fact]
-    public void A_function_s_failure_names_it_and_its_arguments() => Assert.Equal(
-        Wire.Hex("00001400 0001 6d 0002 6b73 0001 66 0001 0003 696e74"),
-        Wire.Body(4, new FunctionFailureError("m", "ks", "f", ["int"])));
-
-    [Fact]
-    public void A_challenge_is_bytes() => Assert.Equal(Wire.Hex("00000002 abcd"), Wire.Body(4, new AuthChallengeResponse([0xAB, 0xCD])));
-
     /// <summary>Level QUORUM (0004), 1 received, 2 needed; v4 says that one replica failed, v5 which (127.0.0.1, 4 bytes) and why.</summary>
     [Fact]
     public void A_failure_says_how_many_replicas_failed_and_in_v5_which_and_why()

@@ -6,8 +6,6 @@ namespace Holdfast.Lab.Tests.Storage;
 
 public sealed class ReconcilerTests
 {
-    private const long Now = 11;
-
     [Fact]
     public void Merging_is_commutative() =>
         Gen.Select(PartitionGen.Partition, PartitionGen.Partition)
@@ -70,18 +68,6 @@ public sealed class ReconcilerTests
             iter: 20_000);
 
     [Fact]
-    public void A_compaction_changes_nothing_that_a_reader_sees() =>
-        PartitionGen.Partition.Sample(
-            partition =>
-            {
-                partition = Reconciler.Merge(partition, partition);
-                var purged = Purger.Purge(partition, Now, graceSeconds: 5);
-                Assert.Equal(Visible(partition), Visible(purged));
-                Assert.Equal(Visible(partition), Visible(Purger.Purge(partition, Now, graceSeconds: 0)));
-            },
-            iter: 20_000);
-
-    [Fact]
     public void The_later_timestamp_wins() =>
         Assert.Equal(Cell.Live(0, 2, [1]), Reconciler.Reconcile(Cell.Live(0, 1, [9]), Cell.Live(0, 2, [1])));
 
@@ -112,22 +98,5 @@ public sealed class ReconcilerTests
         }
 
         return store.Read(Guid.Empty, PartitionGen.Key);
-    }
-
-    private static List<string> Visible(PartitionData partition)
-    {
-        List<string> seen = [];
-        foreach (var row in partition.Rows)
-        {
-            if (!row.IsLive(Now))
-            {
-                continue;
-            }
-
-            var cells = row.Cells.ToArray().Where(c => c.IsLive(Now)).Select(c => $"{c.Column}={c.Value[0]}@{c.Timestamp}");
-            seen.Add($"{row.Clustering[0]}: {string.Join(' ', cells)}");
-        }
-
-        return seen;
     }
 }

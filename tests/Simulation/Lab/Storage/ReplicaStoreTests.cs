@@ -96,32 +96,6 @@ public sealed class ReplicaStoreTests
         Assert.Empty(store.Scan(Guid.Empty));
     }
 
-    [Fact]
-    public void A_compaction_forgets_a_tombstone_after_its_grace_and_then_the_partition()
-    {
-        var store = new ReplicaStore(CommitLogSync.Periodic);
-        var row = new Row([], Liveness.None, Deletion.None, [Cell.Tombstone(0, 5, nowSeconds: 100)]);
-        store.Apply(new Mutation(Table, new PartitionData(Key(1), Deletion.None, [row])), At(0));
-        store.Purge(Table, nowSeconds: 150, graceSeconds: 50);
-        Assert.NotNull(store.Read(Table, Key(1)));
-        store.Purge(Table, nowSeconds: 151, graceSeconds: 50);
-        Assert.Null(store.Read(Table, Key(1)));
-    }
-
-    [Fact]
-    public void An_expired_value_becomes_a_tombstone_of_the_time_it_was_written()
-    {
-        var store = new ReplicaStore(CommitLogSync.Periodic);
-        var row = new Row([], Liveness.None, Deletion.None, [Cell.Expiring(0, 5, timeToLive: 60, nowSeconds: 100, [1])]);
-        store.Apply(new Mutation(Table, new PartitionData(Key(1), Deletion.None, [row])), At(0));
-        store.Purge(Table, nowSeconds: 159, graceSeconds: 100);
-        Assert.True(store.Read(Table, Key(1))!.Rows[0].IsLive(159));
-        store.Purge(Table, nowSeconds: 160, graceSeconds: 100);
-        Assert.Equal(Cell.Tombstone(0, 5, 100), store.Read(Table, Key(1))!.Rows[0].Cells[0]);
-        store.Purge(Table, nowSeconds: 201, graceSeconds: 100);
-        Assert.Null(store.Read(Table, Key(1)));
-    }
-
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
 
     private static PartitionKey Key(byte key) => new([key], -key);
