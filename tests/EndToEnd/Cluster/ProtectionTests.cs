@@ -22,7 +22,9 @@ public sealed class ProtectionTests(ITestOutputHelper output)
         using Visitors ofGuarded = new(cluster, [guarded.Sessions], Rate, seed: 1) { KeyPrefix = "on" };
         using Visitors ofBare = new(cluster, [bare.Sessions], Rate, seed: 1) { KeyPrefix = "off" };
 
-        await cluster.BeginAsync(FaultPlan.Of(new PlannedFault(TimeSpan.FromSeconds(2), "rejoin-blind", "eqiad-1", "down=2s", "for=53s")));
+        await cluster.BeginAsync(
+            FaultPlan.Of(new PlannedFault(TimeSpan.FromSeconds(2), "rejoin-blind", "eqiad-1", "down=2s", "for=53s"))
+        );
         using CancellationTokenSource stop = new(TimeSpan.FromSeconds(70), TimeProvider.System);
         await Task.WhenAll(ofGuarded.ComeAsync(stop.Token), ofBare.ComeAsync(stop.Token));
 

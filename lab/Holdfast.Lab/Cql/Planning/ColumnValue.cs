@@ -19,6 +19,11 @@ internal sealed class ColumnValue(ColumnMetadata column, BoundTerm term)
     public byte[] Evaluate(BindContext context)
     {
         var value = term.Evaluate(context);
-        return value.Bytes ?? throw CqlException.Invalid(value.IsUnset ? $"Invalid unset value for column {column.Name}" : $"Invalid null value in condition for column {column.Name}");
+        return value.Bytes
+            ?? throw CqlException.Invalid(
+                value.IsUnset
+                    ? $"Invalid unset value for column {column.Name}"
+                    : $"Invalid null value in condition for column {column.Name}"
+            );
     }
 }

@@ -45,12 +45,6 @@ internal sealed class PreparedConditional(
         var expected = condition.Term.Evaluate(context);
         return expected.IsUnset
             ? throw CqlException.Invalid("Invalid 'unset' value in condition")
-            : new ConditionalPlan(
-                table,
-                write.ToMutation(table, context),
-                condition.Column,
-                expected.Bytes,
-                context.NowSeconds
-            );
+            : new ConditionalPlan(table, write.ToMutation(table, context), condition.Column, expected.Bytes, context.NowSeconds);
     }
 }

@@ -8,14 +8,23 @@ using Holdfast.Lab.Protocol.Types;
 namespace Holdfast.Lab.Cql.Planning;
 
 /// <summary>A SELECT of one partition, of a range of tokens, or of a whole table.</summary>
-internal sealed class PreparedSelect(string query, string? usedKeyspace, BoundVariables variables, SelectQuery select, ColumnValue? key, List<RowFilter> filters, BoundTerm? limit) : PreparedStatement(query, usedKeyspace, variables, select.Table)
+internal sealed class PreparedSelect(
+    string query,
+    string? usedKeyspace,
+    BoundVariables variables,
+    SelectQuery select,
+    ColumnValue? key,
+    List<RowFilter> filters,
+    BoundTerm? limit
+) : PreparedStatement(query, usedKeyspace, variables, select.Table)
 {
     public override IReadOnlyList<ColumnSpec> ResultColumns => select.Columns;
 
     public static PreparedSelect Prepare(string query, string? used, SelectStatement select, int markers, SchemaState schema)
     {
         var table = schema.Resolve(select.From, used);
-        var selectors = select.Selectors.Count > 0 ? select.Selectors : table.Columns.Select(c => new Selector(SelectorKind.Column, c.Name));
+        var selectors =
+            select.Selectors.Count > 0 ? select.Selectors : table.Columns.Select(c => new Selector(SelectorKind.Column, c.Name));
         SelectQuery selected = new(table, [.. selectors.Select(selector => Selection.Of(table, selector))]);
         CheckRestrictions(table, select.Where);
 
@@ -26,7 +35,11 @@ internal sealed class PreparedSelect(string query, string? usedKeyspace, BoundVa
         {
             // A node makes all rows of a system table, and so filters them by their partition key too.
             var column = table.Get(relation.Column);
-            if (relation.Kind == RelationKind.Equal && column == table.PartitionKey && !SystemKeyspaces.IsReadOnly(table.Keyspace))
+            if (
+                relation.Kind == RelationKind.Equal
+                && column == table.PartitionKey
+                && !SystemKeyspaces.IsReadOnly(table.Keyspace)
+            )
             {
                 key = ColumnValue.Of(column, relation.Value, variables);
             }
@@ -52,12 +65,17 @@ internal sealed class PreparedSelect(string query, string? usedKeyspace, BoundVa
     private static void CheckRestrictions(TableMetadata table, IReadOnlyList<Relation> where)
     {
         var restricted = where.Select(relation => table.Get(relation.Column)).ToList();
-        var isRange = where.All(relation => relation.Kind != RelationKind.Equal) && restricted.All(column => column == table.PartitionKey);
-        var isPrefix = where.All(relation => relation.Kind == RelationKind.Equal)
-            && table.Columns.Take(restricted.Count).Count(column => column.IsPrimaryKey && restricted.Contains(column)) == restricted.Count;
+        var isRange =
+            where.All(relation => relation.Kind != RelationKind.Equal) && restricted.All(column => column == table.PartitionKey);
+        var isPrefix =
+            where.All(relation => relation.Kind == RelationKind.Equal)
+            && table.Columns.Take(restricted.Count).Count(column => column.IsPrimaryKey && restricted.Contains(column))
+                == restricted.Count;
         if (!isRange && !isPrefix)
         {
-            throw CqlException.Invalid("Cannot execute this query as it might involve data filtering, which is not part of the lab");
+            throw CqlException.Invalid(
+                "Cannot execute this query as it might involve data filtering, which is not part of the lab"
+            );
         }
     }
 
@@ -69,6 +87,8 @@ internal sealed class PreparedSelect(string query, string? usedKeyspace, BoundVa
             return int.MaxValue;
         }
 
-        return BinaryPrimitives.TryReadInt32BigEndian(value.Bytes, out var rows) && rows > 0 ? rows : throw CqlException.Invalid("LIMIT must be strictly positive");
+        return BinaryPrimitives.TryReadInt32BigEndian(value.Bytes, out var rows) && rows > 0
+            ? rows
+            : throw CqlException.Invalid("LIMIT must be strictly positive");
     }
 }

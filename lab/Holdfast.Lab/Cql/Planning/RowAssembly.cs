@@ -17,7 +17,7 @@ internal sealed class RowAssembly(
     public RowSet FromPartitions(IEnumerable<PartitionData> partitions, long nowSeconds)
     {
         List<byte[]?[]> rows = [];
-        StoredRowView view = new(query.Table, nowSeconds);
+        StoredRowView view = new(nowSeconds);
         foreach (var partition in partitions)
         {
             if (IsFull(rows))

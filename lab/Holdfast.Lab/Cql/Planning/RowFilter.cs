@@ -10,8 +10,13 @@ internal sealed class RowFilter(ColumnMetadata column, RelationKind kind, Column
 {
     public static RowFilter Of(ColumnMetadata column, Relation relation, VariableCollector variables)
     {
-        var (type, name) = relation.Kind == RelationKind.Equal ? (column.Type, column.Name) : (CqlType.Bigint, "partition key token");
-        return new RowFilter(column, relation.Kind, new ColumnValue(column, BoundTerm.Create(relation.Value, type, name, variables)));
+        var (type, name) =
+            relation.Kind == RelationKind.Equal ? (column.Type, column.Name) : (CqlType.Bigint, "partition key token");
+        return new RowFilter(
+            column,
+            relation.Kind,
+            new ColumnValue(column, BoundTerm.Create(relation.Value, type, name, variables))
+        );
     }
 
     /// <summary>The condition with its value.</summary>

@@ -19,7 +19,7 @@ internal abstract class RowView
 }
 
 /// <summary>A row of a replica's data; one view goes over all rows of a result.</summary>
-internal sealed class StoredRowView(TableMetadata table, long nowSeconds) : RowView
+internal sealed class StoredRowView(long nowSeconds) : RowView
 {
     private PartitionKey key;
     private byte[][] clustering = [];

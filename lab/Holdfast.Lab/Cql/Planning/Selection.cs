@@ -20,9 +20,17 @@ internal sealed record Selection(ColumnSpec Spec, Func<RowView, BindContext, byt
         return selector.Kind switch
         {
             SelectorKind.Column => new(Named(column.Name, column.Type), (row, _) => row.Value(column)),
-            SelectorKind.Ttl when !column.IsPrimaryKey => new(Named($"ttl({column.Name})", CqlType.Int), (row, _) => row.TimeToLive(column) is { } seconds ? CqlValue.Int(seconds) : null),
-            SelectorKind.WriteTime when !column.IsPrimaryKey => new(Named($"writetime({column.Name})", CqlType.Bigint), (row, _) => row.WriteTime(column) is { } timestamp ? CqlValue.Bigint(timestamp) : null),
-            SelectorKind.Token when column == table.PartitionKey => new(Named($"system.token({column.Name})", CqlType.Bigint), (row, _) => CqlValue.Bigint(row.Token)),
+            SelectorKind.Ttl when !column.IsPrimaryKey => new(Named($"ttl({column.Name})", CqlType.Int), (row, _) =>
+                row.TimeToLive(column) is { } seconds ? CqlValue.Int(seconds) : null
+            ),
+            SelectorKind.WriteTime when !column.IsPrimaryKey => new(
+                Named($"writetime({column.Name})", CqlType.Bigint),
+                (row, _) => row.WriteTime(column) is { } timestamp ? CqlValue.Bigint(timestamp) : null
+            ),
+            SelectorKind.Token when column == table.PartitionKey => new(
+                Named($"system.token({column.Name})", CqlType.Bigint),
+                (row, _) => CqlValue.Bigint(row.Token)
+            ),
             _ => throw CqlException.Invalid($"Cannot use selection function {selector.Kind} on column {column.Name}"),
         };
 

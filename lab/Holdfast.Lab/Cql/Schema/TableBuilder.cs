@@ -10,17 +10,25 @@ internal static class TableBuilder
     {
         Check(create);
         var key = create.PrimaryKey.ToList();
-        var columns = create.Columns.Select((definition, index) =>
-        {
-            var (kind, position) = key.IndexOf(definition.Name) switch
+        var columns = create.Columns.Select(
+            (definition, index) =>
             {
-                < 0 => (ColumnKind.Regular, -1),
-                0 => (ColumnKind.PartitionKey, 0),
-                var place => (ColumnKind.Clustering, place - 1),
-            };
-            return new ColumnMetadata(definition.Name, TypeResolver.Resolve(definition.Type), kind, position, index);
-        });
-        return new TableMetadata(id, keyspace, create.Table.Name, columns, create.GraceSeconds ?? TableMetadata.DefaultGraceSeconds);
+                var (kind, position) = key.IndexOf(definition.Name) switch
+                {
+                    < 0 => (ColumnKind.Regular, -1),
+                    0 => (ColumnKind.PartitionKey, 0),
+                    var place => (ColumnKind.Clustering, place - 1),
+                };
+                return new ColumnMetadata(definition.Name, TypeResolver.Resolve(definition.Type), kind, position, index);
+            }
+        );
+        return new TableMetadata(
+            id,
+            keyspace,
+            create.Table.Name,
+            columns,
+            create.GraceSeconds ?? TableMetadata.DefaultGraceSeconds
+        );
     }
 
     private static void Check(CreateTableStatement create)

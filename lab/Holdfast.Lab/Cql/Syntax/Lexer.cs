@@ -24,13 +24,13 @@ internal static partial class Lexer
     /// <summary>Each group has the name of a <see cref="TokenKind"/>.</summary>
     [GeneratedRegex(
         """
-        (?<Word>[a-zA-Z][a-zA-Z0-9_]*)
-        | (?<QuotedName>"(?>[^"]+|"")+")
-        | (?<String>'(?>[^']+|'')*')
-        | (?<Hex>0[xX][0-9a-fA-F]*)
-        | (?<Integer>-?[0-9]+)
-        | (?<Symbol><=|[^\x20\t\r\n])
-        """,
+            (?<Word>[a-zA-Z][a-zA-Z0-9_]*)
+            | (?<QuotedName>"(?>[^"]+|"")+")
+            | (?<String>'(?>[^']+|'')*')
+            | (?<Hex>0[xX][0-9a-fA-F]*)
+            | (?<Integer>-?[0-9]+)
+            | (?<Symbol><=|[^\x20\t\r\n])
+            """,
         RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex Tokens();

@@ -37,7 +37,9 @@ internal sealed class Parser
             "truncate" => new TruncateStatement(Table()),
             "use" => new UseStatement(_reader.Name()),
             "create" => _reader.Take("keyspace") ? CreateKeyspace() : CreateTable(),
-            "alter" or "begin" or "describe" or "drop" or "grant" or "list" or "revoke" => throw CqlException.Invalid($"{verb.ToUpperInvariant()} is not part of the lab"),
+            "alter" or "begin" or "describe" or "drop" or "grant" or "list" or "revoke" => throw CqlException.Invalid(
+                $"{verb.ToUpperInvariant()} is not part of the lab"
+            ),
             _ => throw CqlException.Syntax("The first word begins no statement"),
         };
     }
@@ -67,7 +69,10 @@ internal sealed class Parser
         }
 
         var column = Argument();
-        var kind = _reader.Take(">") ? RelationKind.TokenAfter : _reader.Take("<=") ? RelationKind.TokenUpTo : throw _reader.Unexpected();
+        var kind =
+            _reader.Take(">") ? RelationKind.TokenAfter
+            : _reader.Take("<=") ? RelationKind.TokenUpTo
+            : throw _reader.Unexpected();
         return new Relation(column, kind, Term());
     }
 
@@ -93,7 +98,13 @@ internal sealed class Parser
         var table = Table();
         var clause = Using(withTtl: true);
         _reader.Expect("set");
-        return new UpdateStatement(table, clause, _reader.Separated(ColumnTerm), Where(), _reader.Take("if") ? ColumnTerm() : null);
+        return new UpdateStatement(
+            table,
+            clause,
+            _reader.Separated(ColumnTerm),
+            Where(),
+            _reader.Take("if") ? ColumnTerm() : null
+        );
     }
 
     private DeleteStatement Delete()
@@ -107,7 +118,8 @@ internal sealed class Parser
         UsingClause clause = new(null, null);
         for (var word = "using"; _reader.Take(word); word = "and")
         {
-            clause = _reader.Take("timestamp") ? clause with { Timestamp = Term() }
+            clause =
+                _reader.Take("timestamp") ? clause with { Timestamp = Term() }
                 : withTtl && _reader.Take("ttl") ? clause with { TimeToLive = Term() }
                 : throw _reader.Unexpected();
         }
@@ -178,7 +190,13 @@ internal sealed class Parser
         } while (_reader.Take(","));
 
         _reader.Expect(")");
-        return new CreateTableStatement(table, ifNotExists, columns, key, _reader.Take("with", "gc_grace_seconds", "=") ? GraceSeconds() : null);
+        return new CreateTableStatement(
+            table,
+            ifNotExists,
+            columns,
+            key,
+            _reader.Take("with", "gc_grace_seconds", "=") ? GraceSeconds() : null
+        );
     }
 
     private int GraceSeconds() =>

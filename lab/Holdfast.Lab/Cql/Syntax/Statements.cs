@@ -11,7 +11,12 @@ internal sealed record TableName(string? Keyspace, string Name);
 /// <param name="Selectors">What to return; empty for <c>*</c>.</param>
 /// <param name="Where">Conditions, all of which hold.</param>
 /// <param name="Limit">Rows at most.</param>
-internal sealed record SelectStatement(TableName From, IReadOnlyList<Selector> Selectors, IReadOnlyList<Relation> Where, Term? Limit) : Statement;
+internal sealed record SelectStatement(
+    TableName From,
+    IReadOnlyList<Selector> Selectors,
+    IReadOnlyList<Relation> Where,
+    Term? Limit
+) : Statement;
 
 internal enum SelectorKind
 {
@@ -45,14 +50,25 @@ internal sealed record UsingClause(Term? Timestamp, Term? TimeToLive);
 /// <summary><c>column = value</c> in a statement that writes.</summary>
 internal sealed record ColumnTerm(string Column, Term Value);
 
-internal sealed record InsertStatement(TableName Into, IReadOnlyList<string> Columns, IReadOnlyList<Term> Values, UsingClause Using) : Statement;
+internal sealed record InsertStatement(
+    TableName Into,
+    IReadOnlyList<string> Columns,
+    IReadOnlyList<Term> Values,
+    UsingClause Using
+) : Statement;
 
 /// <param name="Table">The table.</param>
 /// <param name="Using">Timestamp and TTL.</param>
 /// <param name="Assignments">Columns and their new values.</param>
 /// <param name="Where">Which row.</param>
 /// <param name="Condition">What follows IF in a lightweight transaction.</param>
-internal sealed record UpdateStatement(TableName Table, UsingClause Using, IReadOnlyList<ColumnTerm> Assignments, IReadOnlyList<ColumnTerm> Where, ColumnTerm? Condition) : Statement;
+internal sealed record UpdateStatement(
+    TableName Table,
+    UsingClause Using,
+    IReadOnlyList<ColumnTerm> Assignments,
+    IReadOnlyList<ColumnTerm> Where,
+    ColumnTerm? Condition
+) : Statement;
 
 internal sealed record DeleteStatement(TableName From, UsingClause Using, IReadOnlyList<ColumnTerm> Where) : Statement;
 

@@ -11,7 +11,9 @@ internal sealed class TokenReader(string query)
         + "delete in create keyspace schema columnfamily table materialized view index on to drop primary into alter rename "
         + "add order by asc desc allow if is grant of revoke modify authorize describe execute norecursive token null not "
         + "nan infinity or true false"
-    ).Split(' ').ToFrozenSet(StringComparer.Ordinal);
+    )
+        .Split(' ')
+        .ToFrozenSet(StringComparer.Ordinal);
 
     private readonly List<Token> _tokens = Lexer.Read(query);
     private int _at;

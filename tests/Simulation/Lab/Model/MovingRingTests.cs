@@ -12,10 +12,7 @@ namespace Holdfast.Lab.Tests.Model;
 /// </summary>
 public sealed class MovingRingTests(ITestOutputHelper output)
 {
-    private static int Seeds => TestRun.Count(2, whenLong: 10);
-
-    /// <summary>Chosen so that in a short run, too, a write is refused.</summary>
-    private static int First => TestRun.Count(5, whenLong: 1);
+    private const int Seeds = 10;
 
     private const int Keys = 12;
 
@@ -27,7 +24,7 @@ public sealed class MovingRingTests(ITestOutputHelper output)
     public void No_acknowledged_write_is_lost_by_nodes_that_come_and_go()
     {
         var (written, read, refused) = (0, 0, 0);
-        for (ulong seed = (ulong)First; seed < (ulong)(First + Seeds); seed++)
+        for (ulong seed = 1; seed <= Seeds; seed++)
         {
             acknowledged.Clear();
             var lab = new TestCluster(seed, new ClusterOptions { Datacenters = [new("eqiad", 4)] });
