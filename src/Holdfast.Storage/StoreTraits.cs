@@ -14,9 +14,6 @@ public sealed record StoreTraits
             ExpiresUnseen = true,
         };
 
-    /// <summary>True if the store has served while a write without a TTL still got <c>default_ttl</c>. Its clients may rely on that.</summary>
-    public bool KeepsDefaultTtl { get; init; }
-
     /// <summary>
     /// True if a read can show a change that was never acknowledged, and that a failover can still undo. The next commit that succeeds
     /// confirms it.

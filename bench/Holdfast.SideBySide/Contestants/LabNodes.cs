@@ -51,7 +51,7 @@ internal sealed class LabNodes : IAsyncDisposable
         var prefix = string.Create(CultureInfo.InvariantCulture, $"127.{100 + (Environment.ProcessId % 100)}.{Environment.ProcessId / 100 % 250}");
         List<string> addresses = [.. Enumerable.Range(1, nodes).Select(number => $"{prefix}.{number}")];
         var process = ServerProcess.Start(
-            Path.Combine(repository, "lab/Holdfast.Lab/bin/Release/net11.0/lab"),
+            Path.Combine(repository, "tests/Lab/bin/Release/net11.0/lab"),
             Path.Combine(folder, "lab.log"),
             "up", "--dc", $"{DataCenter}={nodes}", "--base", addresses[0],
             "--port", port.ToString(CultureInfo.InvariantCulture));

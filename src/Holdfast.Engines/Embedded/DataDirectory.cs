@@ -59,7 +59,7 @@ internal sealed class DataDirectory(string path, FileStream held, TimeProvider t
 
     public FormatFile Format { get; } = new(path);
 
-    /// <inheritdoc cref="Sessions.StoreState.RepairedCollections"/>
+    /// <inheritdoc cref="Storage.StoreState.RepairedCollections"/>
     public HashSet<long>? RepairedCollections { get; private set; }
 
     /// <summary>The bytes of its <see cref="OwnSecret"/>; empty without one.</summary>

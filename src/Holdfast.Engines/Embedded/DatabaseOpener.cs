@@ -133,7 +133,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         }
         catch (RocksDbException error) when (error.ToResult().IsPermanent)
         {
-            Log.ReadFailed(logger, error.SafeMessage);
+            EmbeddedLog.ReadFailed(logger, error.SafeMessage);
             return new MergeMark(Journal is { Merged: >= 0 } open ? open.Merged : _files.FindSurelyMerged());
         }
     }
@@ -160,7 +160,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         }
 
         folder.Format.Write(FormatFile.Newest);
-        Log.FormatUpgraded(logger, folder.Path, FormatFile.Newest);
+        EmbeddedLog.FormatUpgraded(logger, folder.Path, FormatFile.Newest);
     }
 
     /// <summary>Lets RocksDB put its own log into table files, and makes the journal.</summary>
@@ -179,7 +179,7 @@ internal sealed class DatabaseOpener(DataDirectory folder, ILogger logger)
         }
         catch (RocksDbException error)
         {
-            Log.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
+            EmbeddedLog.ReadFailed(logger, error.SafeMessage); // the other entries can be served all the same
         }
 
         Journal!.Restart(database);

@@ -40,19 +40,13 @@ public sealed class LayoutTests
             .Select(friend => friend.Attribute("Include")!.Value).ToHashSet());
 
     [Fact]
-    public void The_lab_knows_nothing_of_the_product()
-    {
-        var projects = SourceTree.Files("lab", "*.csproj").ToList();
-
-        Assert.NotEmpty(projects);
-        Assert.All(projects, project => Assert.All(References(project), reference => Assert.StartsWith("lab/", reference, StringComparison.Ordinal)));
-    }
+    public void The_lab_knows_nothing_of_the_product() => Assert.Empty(References("tests/Lab/Lab.csproj"));
 
     [Fact]
     public void Every_project_is_in_the_solution()
     {
         var solution = XDocument.Parse(SourceTree.Read("Holdfast.slnx")).Descendants("Project").Select(project => project.Attribute("Path")!.Value);
-        var projects = new[] { "src", "lab", "tests", "bench" }.SelectMany(folder => SourceTree.Files(folder, "*.csproj"));
+        var projects = new[] { "src", "tests", "bench" }.SelectMany(folder => SourceTree.Files(folder, "*.csproj"));
 
         Assert.Equal(projects.Order(StringComparer.Ordinal), solution.Order(StringComparer.Ordinal));
     }

@@ -18,7 +18,7 @@ public sealed partial class NamespaceTests
     [Fact]
     public void Namespaces_match_folders()
     {
-        var sources = new[] { "src", "lab" }.SelectMany(folder => SourceTree.Files(folder, "*.cs")).ToList();
+        var sources = new[] { "src", "tests/Lab" }.SelectMany(folder => SourceTree.Files(folder, "*.cs")).ToList();
 
         Assert.NotEmpty(sources);
         Assert.All(sources, source =>
@@ -120,7 +120,7 @@ public sealed partial class NamespaceTests
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Declaration();
 
-    [GeneratedRegex(@"^internal [a-z ]*(?:class|struct|record|enum|interface) ([A-Z]\w*)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?:internal|public) [a-z ]*(?:class|struct|record|enum|interface) ([A-Z]\w*)", RegexOptions.Multiline)]
     private static partial Regex TypeName();
 
     [GeneratedRegex(@"^using (?:static )?(?:\w+ = )?(Holdfast[\w.]*);", RegexOptions.Multiline)]

@@ -44,7 +44,7 @@ public sealed partial class RequestDirectionTests
     /// <summary>A comment may mention anything.</summary>
     private static string CodeOf(string file) => Regex.Replace(SourceTree.Read(file), "//.*", "");
 
-    [GeneratedRegex(@"^internal [a-z ]*(?:class|struct|record|enum|interface) ([A-Z]\w*)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?:internal|public) [a-z ]*(?:class|struct|record|enum|interface) ([A-Z]\w*)", RegexOptions.Multiline)]
     private static partial Regex TypeName();
 
     [GeneratedRegex(@"(?<!\.)\b[A-Z]\w*")]

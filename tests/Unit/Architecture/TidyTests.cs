@@ -6,7 +6,7 @@ namespace Holdfast.Tests.Architecture;
 /// <summary>Habits that a reviewer should not have to ask for.</summary>
 public sealed partial class TidyTests
 {
-    private static readonly string[] s_code = ["src", "lab", "tests", "bench"];
+    private static readonly string[] s_code = ["src", "tests", "bench"];
 
     private static IEnumerable<string> Sources => s_code.SelectMany(folder => SourceTree.Files(folder, "*.cs"));
 

@@ -49,7 +49,7 @@ public sealed class MoreDatabasesTests : IDisposable
         using DataFolder other = new();
         var backup = Path.Combine(other.Path, "backup");
         await using var store = _folder.Open();
-        await store.Commit(Flush(16), new(Sessions.ChangeKind.Delete, Key("a", 17)), Put(Key("a", 15), "v"));
+        await store.Commit(Flush(16), new(Storage.ChangeKind.Delete, Key("a", 17)), Put(Key("a", 15), "v"));
         await store.Commit(Put(Key("a", 16), "high"));
 
         await store.BackupAsync(backup, new Progress<BackupProgress>(), default);
