@@ -51,7 +51,7 @@ public sealed class KeySlot
     /// <summary>Whether the store was asked.</summary>
     public bool IsRead { get; private set; }
 
-    /// <summary>Whether the value of the basis stays with the caller, who keeps it until the work has ended.</summary>
+    /// <summary>Whether the value of the basis stays with the caller, who keeps it until the request has ended.</summary>
     public bool IsBorrowed { get; private set; }
 
     /// <summary>What the store had; null for nothing.</summary>

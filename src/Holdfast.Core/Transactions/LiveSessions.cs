@@ -1,4 +1,5 @@
 using Holdfast.Frameworks;
+using Holdfast.Observing;
 using Holdfast.Storage;
 
 namespace Holdfast.Transactions;
@@ -9,7 +10,7 @@ namespace Holdfast.Transactions;
 /// entries finds that note. Cassandra, the old store of a move and the entries of version 0.7 have no such note. Where their keys
 /// can be listed, their values are read instead.
 /// </remarks>
-public static class LiveSessions
+public sealed class LiveSessions(IUserObserver users, DatabaseListing databases)
 {
     private const int KeysPerPage = 5_000;
 
@@ -17,10 +18,10 @@ public static class LiveSessions
     private const int MostKeysInUse = 16;
     private const int MostValues = 1_000;
 
-    public static async ValueTask<bool> HasLiveSessionAsync(this Transaction transaction, int database)
+    public async ValueTask<bool> ExistAsync(Transaction transaction, int database)
     {
         // An earlier release has noted nothing in its entries. Those that are in use are known all the same.
-        foreach (var key in transaction.Service.Users.SessionsIn(database).Take(MostKeysInUse))
+        foreach (var key in users.SessionsIn(database).Take(MostKeysInUse))
         {
             if (await transaction.Calls.ExistsAsync(key))
             {
@@ -28,8 +29,8 @@ public static class LiveSessions
             }
         }
 
-        return transaction.Service.Listing is { } listing
-            && transaction.Service.Store.Supports(Databases.KeyOf(database, default), Need.WholeDatabase)
+        return databases.Keys is { } listing
+            && transaction.Store.Supports(Databases.KeyOf(database, default), Need.WholeDatabase)
             && await WalkAsync(transaction, listing, database);
     }
 
@@ -49,11 +50,7 @@ public static class LiveSessions
 
             foreach (var (key, _) in page.Keys)
             {
-                if (
-                    transaction.Service.Recognizer.MayBeSession(key)
-                    && valuesLeft-- > 0
-                    && await IsSessionAsync(transaction, key)
-                )
+                if (transaction.Recognizer.MayBeSession(key) && valuesLeft-- > 0 && await IsSessionAsync(transaction, key))
                 {
                     return true;
                 }
@@ -70,7 +67,7 @@ public static class LiveSessions
         var entry = transaction.Calls.EntryOf(await transaction.Calls.ReadAsync(key), key);
         using var value = entry?.Value;
         return entry is { Kind: var kind }
-            && transaction.Service.Recognizer.Recognize(key, ValueView.Of(kind, kind.IsPaged() ? default : value!.ToMemory()))
+            && transaction.Recognizer.Recognize(key, ValueView.Of(kind, kind.IsPaged() ? default : value!.ToMemory()))
                 is not null;
     }
 }

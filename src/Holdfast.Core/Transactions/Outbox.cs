@@ -10,7 +10,7 @@ namespace Holdfast.Transactions;
 /// The messages and key events of one attempt. The attempt only collects them, because it may run again. They leave after its commit, so a
 /// subscriber that reads a key sees the change that the message tells of.
 /// </summary>
-public sealed class Outbox(Transaction transaction, Request request)
+public sealed class Outbox(Request request)
 {
     private List<Message>? _messages;
     private IAudience? _audience;
@@ -18,7 +18,7 @@ public sealed class Outbox(Transaction transaction, Request request)
     /// <summary>Whether a client has published one of the messages. Nobody waits for key events alone.</summary>
     public bool HasPublished { get; private set; }
 
-    private Broker Broker => transaction.Service.Broker;
+    private Broker Broker => request.Transaction.Broker;
 
     /// <summary>Returns the number of receivers.</summary>
     public async ValueTask<long> PublishAsync(Topic channel, ReadOnlyMemory<byte> payload)
@@ -74,7 +74,7 @@ public sealed class Outbox(Transaction transaction, Request request)
     public async Task SendExpiredEventsAsync()
     {
         List<SessionKey> changed = [];
-        foreach (var slot in transaction.UsedSlots().Where(slot => slot.Basis is null))
+        foreach (var slot in request.Transaction.UsedSlots().Where(slot => slot.Basis is null))
         {
             if (slot.Change == ChangeKind.Check && !slot.StaysMissing)
             {
@@ -103,7 +103,7 @@ public sealed class Outbox(Transaction transaction, Request request)
 
     private void Queue(Message message)
     {
-        transaction.Hold(message.Size);
+        request.Transaction.Hold(message.Size);
         (_messages ??= []).Add(message);
     }
 }

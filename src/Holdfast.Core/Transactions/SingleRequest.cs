@@ -6,13 +6,15 @@ using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Storage;
 using Holdfast.Threading;
+using Holdfast.Transactions.Requests;
 using Holdfast.Transactions.Running;
 
 namespace Holdfast.Transactions;
 
-/// <summary>A work that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
-public abstract class SingleRequest : Work, IRequester
+/// <summary>A request that does not wait for the storage, such as an HTTP request. A client that leaves cancels only a read.</summary>
+public abstract class SingleRequest : Request, IRequester
 {
+    private readonly Runner _runner;
     private readonly ArrivalTime _arrival;
 
     /// <param name="arrival">Null for now.</param>
@@ -22,8 +24,9 @@ public abstract class SingleRequest : Work, IRequester
         ArrivalTime? arrival = null,
         CancellationToken abandoned = default
     )
-        : base(new(service), service.ClientWithoutWait)
+        : base(service.Gate, service.CreateTransaction(), service.ClientWithoutWait)
     {
+        _runner = service.Runner;
         _arrival = arrival ?? new(service.Time.GetTimestamp());
         (ArrivedAt, Bytes, Abandoned, Relaxation) = (_arrival.Latest, bytes, abandoned, Relaxation.ReadThenWrite);
     }
@@ -44,15 +47,15 @@ public abstract class SingleRequest : Work, IRequester
     public async ValueTask<Outcome> ServeAsync()
     {
         using var request = this;
-        var result = await Runner.RunAsync(this);
-        if (result is RunResult.Overtaken)
+        var result = await _runner.RunAsync(this);
+        if (result is Attempt.Overtaken)
         {
-            Service.Tombstones.ReportRefused();
+            Transaction.Tombstones.ReportRefused();
             return Outcome.Overtaken;
         }
 
-        Invariant.Check(result is RunResult.Done or RunResult.Failed);
-        return result is RunResult.Failed failed ? failed.Error.Outcome : Outcome;
+        Invariant.Check(result is Attempt.Done or Attempt.Failed);
+        return result is Attempt.Failed failed ? failed.Error.Outcome : Outcome;
     }
 
     public sealed override ValueTask RunAsync()
@@ -61,7 +64,7 @@ public abstract class SingleRequest : Work, IRequester
         return RunCommandAsync();
     }
 
-    /// <inheritdoc cref="Work.RunAsync"/>
+    /// <inheritdoc cref="Request.RunAsync"/>
     protected abstract ValueTask RunCommandAsync();
 
     private async ValueTask<bool> HoldsAsync(SessionKey key, Condition condition)
@@ -81,7 +84,7 @@ public abstract class SingleRequest : Work, IRequester
     {
         private Entry? _entry;
 
-        /// <inheritdoc cref="SessionService.ReadAsync(SessionKey, CancellationToken)"/>
+        /// <returns>An entry exactly if the outcome is <see cref="Outcome.Done"/>.</returns>
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public async ValueTask<(Outcome Outcome, Entry? Entry)> FetchAsync()
         {
@@ -105,7 +108,7 @@ public abstract class SingleRequest : Work, IRequester
         }
     }
 
-    /// <summary>A work of its own, because the response to the read does not wait for it.</summary>
+    /// <summary>A request of its own, because the response to the read does not wait for it.</summary>
     public sealed class Renew(SessionService service, SessionKey key, Entry served, SessionTtl ttl) : SingleRequest(service)
     {
         protected override ValueTask RunCommandAsync()
@@ -131,7 +134,7 @@ public abstract class SingleRequest : Work, IRequester
     {
         protected override async ValueTask RunCommandAsync()
         {
-            if (condition == Condition.Absent && !Service.Store.Supports(key, Need.Conditions))
+            if (condition == Condition.Absent && !Gate.Store.Supports(key, Need.Conditions))
             {
                 Lock(key); // the commit needs the lock, and to take it later would repeat the read
             }

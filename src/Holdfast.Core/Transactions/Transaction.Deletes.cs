@@ -33,15 +33,15 @@ public sealed partial class Transaction
         try
         {
             await (endsSession && MayEndSession(key) ? LookBeforeDeleteAsync(slot) : default);
-            if (service.Store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
+            if (store.Supports(key, Need.Conditions) && !await ExistsAsync(key))
             {
                 // If changes are applied one by one, a further one could meet a key that another client has created meanwhile.
-                if (service.Store.Supports(Need.MultiKeyCommits))
+                if (store.Supports(Need.MultiKeyCommits))
                 {
                     slot.KeepMissing();
                 }
 
-                Require(slot.StaysMissing || service.Store.Traits.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
+                Require(slot.StaysMissing || store.Traits.MayReadUnconfirmed ? Changes.Deletes : Changes.None);
                 return false;
             }
         }
@@ -90,10 +90,10 @@ public sealed partial class Transaction
         var hasRead = returnsString || isRenamed || (slot.Order.Has(Intent.Look) && slot.Dependency >= Dependency.Value);
 
         // A store without conditions deletes in any case. This read only makes the reply right, and the commit does not depend on it.
-        await (service.Store.Supports(key, Need.Conditions) ? default : PeekAsync(slot));
+        await (store.Supports(key, Need.Conditions) ? default : PeekAsync(slot));
         var isMissing = slot.IsMissing is true;
         var existed = await DeleteAsync(key, isRenamed, endsSession: true);
-        if (!existed && service.Store.Traits.MayLag)
+        if (!existed && store.Traits.MayLag)
         {
             Delete(slot);
             slot.ForgetDeletion();
@@ -113,7 +113,7 @@ public sealed partial class Transaction
     /// <summary>A logout whose client does not learn whether the key existed. It reads the key only for the event <c>del</c>, or to tell a session.</summary>
     public async ValueTask LogOutWithoutCountAsync(SessionKey key, TombstoneKind tombstone = TombstoneKind.Logout)
     {
-        if (service.Broker.Events.Classes.SendsDel)
+        if (broker.Events.Classes.SendsDel)
         {
             await DeleteAsync(key, endsSession: true);
         }
@@ -143,9 +143,9 @@ public sealed partial class Transaction
         }
     }
 
-    public async ValueTask FlushAsync(int database)
+    /// <param name="keys">The number of its keys, for the history; null if that is unknown.</param>
+    public void Flush(int database, long? keys)
     {
-        var keys = await TryCountAsync(database);
         _effect.Done |= Operation.Delete;
         (Flushes ??= []).TryAdd(database, new(RecordKind.Flushed, NowMs) { By = _command.Requester.Origin, Keys = keys });
         Require(Changes.Deletes);
@@ -157,21 +157,6 @@ public sealed partial class Transaction
     }
 
     public bool IsFlushed(int database) => Flushes?.ContainsKey(database) is true;
-
-    /// <summary>A flush must work without its count, because it is a remedy for damaged entries.</summary>
-    private async ValueTask<long?> TryCountAsync(int database)
-    {
-        try
-        {
-            return service.Listing is null || Flushes?.Values.Any(earlier => earlier.Keys is null) is true
-                ? null
-                : await this.CountAsync(database);
-        }
-        catch (AttemptException)
-        {
-            return null;
-        }
-    }
 
     private void NoteLogout(KeySlot slot, TombstoneKind? tombstone)
     {
@@ -187,7 +172,7 @@ public sealed partial class Transaction
 
     private void NoteDelete(SessionKey key)
     {
-        if (service.Broker.Events.Classes.SendsDel)
+        if (broker.Events.Classes.SendsDel)
         {
             Outbox.QueueDelete(key);
         }

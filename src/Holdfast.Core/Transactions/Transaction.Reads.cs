@@ -83,7 +83,7 @@ public sealed partial class Transaction
     {
         var expiresAtMs = ExpiryOf(key);
         return expiresAtMs != 0 && _slots.Find(key) is { SlackOrigin: { } origin } slot
-            ? service.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.Terms.HasNamedTtl)
+            ? reportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.Terms.HasNamedTtl)
             : expiresAtMs;
     }
 
@@ -101,7 +101,7 @@ public sealed partial class Transaction
     {
         var hadUncheckedReads = HasUncheckedReads;
         (HasUncheckedReads, Moments) = (false, 1);
-        List<KeySlot> seen = [.. UsedSlots().Where(slot => service.Store.Supports(slot.Key, Need.Conditions))];
+        List<KeySlot> seen = [.. UsedSlots().Where(slot => store.Supports(slot.Key, Need.Conditions))];
         if (seen.Count <= (hadUncheckedReads ? 0 : 1))
         {
             return Attempt.Done.Instance;
@@ -118,12 +118,12 @@ public sealed partial class Transaction
     public void Expect(SessionKey key, Reads reads, bool mayDelete = false)
     {
         reads =
-            mayDelete && MayEndSession(key) && service.Recognizer.Recognize(key, ValueView.Unknown) is not { IsListed: true }
+            mayDelete && MayEndSession(key) && recognizer.Recognize(key, ValueView.Unknown) is not { IsListed: true }
                 ? Reads.Values
                 : reads;
 
         // Any other store would read them one by one, and needs no read for some commands.
-        if (reads == Reads.Nothing || IsTooLong(key) || !service.Store.Supports(Need.Snapshots))
+        if (reads == Reads.Nothing || IsTooLong(key) || !store.Supports(Need.Snapshots))
         {
             return;
         }
@@ -140,7 +140,7 @@ public sealed partial class Transaction
         }
     }
 
-    private bool IsFlushed(KeySlot slot) => Flushes is not null && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
+    public bool IsFlushed(KeySlot slot) => Flushes is not null && IsFlushed(Databases.DatabaseOf(slot.Key.Utf8.Span)!.Value);
 
     /// <summary>Reads a key unless its slot has the answer.</summary>
     /// <param name="select">Gets null for a missing key. It saves the caller an async method, which costs CPU in each read that waits.</param>
@@ -158,21 +158,15 @@ public sealed partial class Transaction
                 await ReadExpectedAsync();
             }
 
-            if (MayRecall && reads == Reads.Values && slot.Lacks(reads) && service.Store.Recall(key) is { } copy)
+            if (MayRecall && reads == Reads.Values && slot.Lacks(reads) && store.Recall(key) is { } copy)
             {
                 HasUncheckedReads = true;
                 TakeOne(slot, copy, slot.Expired, keepsValue: true);
                 slot.DependOn(Dependency.Expiry);
             }
 
-            _wasRefused = _wasRefused && service.Limits.Buffers.IsNearlyFull;
-            if (
-                _wasRefused
-                && reads == Reads.Values
-                && _command.LooksUp
-                && slot.Lacks(reads)
-                && service.Store.Supports(Need.Snapshots)
-            )
+            _wasRefused = _wasRefused && limits.Buffers.IsNearlyFull;
+            if (_wasRefused && reads == Reads.Values && _command.LooksUp && slot.Lacks(reads) && store.Supports(Need.Snapshots))
             {
                 await ReadIfItFitsAsync(slot);
             }
@@ -232,7 +226,7 @@ public sealed partial class Transaction
     private async ValueTask ReadIfItFitsAsync(KeySlot slot)
     {
         Snapshot snapshot;
-        using (ValueAllowance allowance = new(service.Limits.Buffers, [true], int.MaxValue))
+        using (ValueAllowance allowance = new(limits.Buffers, [true], int.MaxValue))
         {
             snapshot = await Calls.ReadManyAsync([slot.Key], allowance.TryKeep);
             if (allowance.HasRefused)
@@ -262,7 +256,7 @@ public sealed partial class Transaction
             _request.MayWrite
             && !_request.HoldsLock
             && slot.Value is { Edited: null, TotalSize: >= LargeValueBytes }
-            && service.Store.Supports(slot.Key, Need.Conditions)
+            && store.Supports(slot.Key, Need.Conditions)
         )
         {
             _request.Lock(slot.Key);
@@ -273,7 +267,7 @@ public sealed partial class Transaction
     /// <param name="keepsValue">False to give the value back to the store at once.</param>
     private bool Take(KeySlot slot, Entry? entry, ExpiredEntry? expired, bool keepsValue)
     {
-        IsStale |= !slot.HoldsFor(entry) && service.Store.Supports(slot.Key, Need.Conditions);
+        IsStale |= !slot.HoldsFor(entry) && store.Supports(slot.Key, Need.Conditions);
         var isNew = slot.Take(entry, expired);
         if (entry is { } found && keepsValue && found.Value != BytesValue.Omitted)
         {
@@ -307,7 +301,7 @@ public sealed partial class Transaction
         _expected.Clear();
         Snapshot snapshot;
         var maxValueBytes = _request.MayWrite && !_request.HoldsLock ? LargeValueBytes - 1 : int.MaxValue;
-        using (ValueAllowance allowance = new(service.Limits.Buffers, wantsValues, maxValueBytes))
+        using (ValueAllowance allowance = new(limits.Buffers, wantsValues, maxValueBytes))
         {
             snapshot = await Calls.ReadManyAsync(slots.ConvertAll(slot => slot.Key), allowance.TryKeep);
             ThreadTurn.NoteBytes(allowance.WantedBytes);
@@ -330,7 +324,7 @@ public sealed partial class Transaction
     }
 
     /// <summary>An answer comes on a thread that serves other clients too: a socket thread, or one that delivers their answers.</summary>
-    /// <remarks>Work that <see cref="Request.IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
+    /// <remarks>A request that <see cref="Request.IsLong"/> has left that thread before it began. For the context, see <see cref="Continuations"/>.</remarks>
     public ConfiguredTaskAwaitable YieldIfLongAsync(bool hasWaited, long valueBytes = 0)
     {
         var isLarge = valueBytes >= (_request.UsesFewItems ? LargeCollectionBytes : LargeValueBytes);

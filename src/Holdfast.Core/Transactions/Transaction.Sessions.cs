@@ -18,10 +18,10 @@ public sealed partial class Transaction
 
         if (
             _slots.Find(key) is { Exists: true, Value: { } value }
-            && service.Tombstones.OfPages.Recognize(key, ValueView.Of(value)) is not null
+            && tombstones.OfPages.Recognize(key, ValueView.Of(value)) is not null
         )
         {
-            notes.NoteLoaded(key, service.Store.NowMs + service.Store.State.ClockErrorMs());
+            notes.NoteLoaded(key, store.NowMs + store.State.ClockErrorMs());
         }
         else
         {
@@ -32,9 +32,9 @@ public sealed partial class Transaction
     /// <summary>Whether a final logout would drop a write of this value.</summary>
     public async ValueTask<bool> IsLoggedOutAsync(SessionKey key, ValueView value)
     {
-        var (tombstones, loadedAtMs) = (service.Tombstones, _command.Requester.Notes?.LoadedAtMs(key));
+        var loadedAtMs = _command.Requester.Notes?.LoadedAtMs(key);
         if (
-            service.Recognizer.Recognize(key, value) is not { } session
+            recognizer.Recognize(key, value) is not { } session
             || !tombstones.Final.LooksForTombstone(key, session)
             || _slots.Find(key)?.Order.Has(Intent.Create) is true
         )
@@ -50,7 +50,7 @@ public sealed partial class Transaction
             && tombstones.Final.Stops(tombstone, session, loadedAtMs);
     }
 
-    private bool MayEndSession(SessionKey key) => service.Tombstones.Final.IsOn && service.Recognizer.MayBeSession(key);
+    private bool MayEndSession(SessionKey key) => tombstones.Final.IsOn && recognizer.MayBeSession(key);
 
     /// <summary>Call this before a delete. It reads the value, because that tells whether the delete is the logout of a session.</summary>
     /// <remarks>The commit does not depend on this read, so a busy session cannot hold up its own logout.</remarks>
@@ -59,9 +59,9 @@ public sealed partial class Transaction
         _command.Requester.Notes?.Forget(slot.Key);
 
         // A listed prefix needs no value. On Kask's table, the read would be a further round trip, so an unmistakable key suffices too.
-        var byKey = service.Recognizer.Recognize(slot.Key, ValueView.Unknown);
+        var byKey = recognizer.Recognize(slot.Key, ValueView.Unknown);
         var isSure = byKey is { Reuse: IdReuse.Never, IsCertain: true, Framework.LendsKeys: false };
-        if (byKey is { IsListed: true } || (isSure && !service.Store.Supports(slot.Key, Need.Conditions)))
+        if (byKey is { IsListed: true } || (isSure && !store.Supports(slot.Key, Need.Conditions)))
         {
             NoteEnd(slot, ValueView.Unknown);
             return;
@@ -72,7 +72,7 @@ public sealed partial class Transaction
         {
             NoteEnd(slot, ValueView.Of(slot.Value));
         }
-        else if (isSure && service.Store.Traits.MayLag)
+        else if (isSure && store.Traits.MayLag)
         {
             NoteEnd(slot, ValueView.Unknown); // its write can still be on the way from another data centre
         }
@@ -88,11 +88,11 @@ public sealed partial class Transaction
     /// <summary>Makes the delete of the slot final if this value is a session.</summary>
     private void NoteEnd(KeySlot slot, in ValueView value)
     {
-        var session = service.Recognizer.Recognize(slot.Key, value);
+        var session = recognizer.Recognize(slot.Key, value);
 
         // A tombstone drops nothing but sessions. So it does no harm to a hash that is not in memory, and that may be one.
         session ??= value is { Shape: ValueShape.Hash, Fields: null } ? new(UnknownFramework.Row, IsCertain: false, value) : null;
-        slot.PlanFinalLogout(session is null ? null : service.Tombstones.PlanLogout(slot.Key, session.Value));
+        slot.PlanFinalLogout(session is null ? null : tombstones.PlanLogout(slot.Key, session.Value));
     }
 
     private void LogOutIfFinal(KeySlot slot)

@@ -1,9 +1,12 @@
 using System.Buffers;
 using Holdfast.Frameworks;
 using Holdfast.Limiting;
+using Holdfast.Messaging;
 using Holdfast.Operations;
+using Holdfast.Pages;
 using Holdfast.Storage;
 using Holdfast.Telemetry.Writers;
+using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;
 using Holdfast.Values;
@@ -19,7 +22,15 @@ namespace Holdfast.Transactions;
 /// with an <see cref="OperationException"/>, and a failed read with an <see cref="AttemptException"/>. A connection uses one transaction for
 /// one request after the other. This file has the writes, and the memory.
 /// </remarks>
-public sealed partial class Transaction(SessionService service) : IMemoryMeter
+public sealed partial class Transaction(
+    IEntryStore store,
+    Limits limits,
+    SessionRecognizer recognizer,
+    Tombstones tombstones,
+    PagedCollections pages,
+    Broker broker,
+    ReportedSlack reportedSlack
+) : IMemoryMeter
 {
     /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
     private const int SlotBytes = 1000;
@@ -39,7 +50,21 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     private Operation _doneBefore;
     private Deletion? _deletion;
 
-    public SessionService Service => service;
+    public IEntryStore Store => store;
+
+    public Limits Limits => limits;
+
+    public SessionRecognizer Recognizer => recognizer;
+
+    public Tombstones Tombstones => tombstones;
+
+    public PagePolicy PagePolicy => pages.Policy;
+
+    public Broker Broker => broker;
+
+    public ReportedSlack ReportedSlack => reportedSlack;
+
+    public StoreGate Gate => _request.Gate;
 
     public StoreCalls Calls => _request.Calls;
 
@@ -62,12 +87,12 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     /// <summary>The memory of what the attempt has read.</summary>
     public long HeldBytes => _heldBytes;
 
-    public Outbox Outbox => UsedOutbox ??= new(this, _request);
+    public Outbox Outbox => UsedOutbox ??= new(_request);
 
     /// <summary>Null unless the attempt has used its <see cref="Outbox"/>.</summary>
     public Outbox? UsedOutbox { get; private set; }
 
-    public TransactionPages Pages => UsedPages ??= new(service, _request, this);
+    public TransactionPages Pages => UsedPages ??= new(pages, _request);
 
     /// <summary>Null unless the request has met a paged collection.</summary>
     public TransactionPages? UsedPages { get; private set; }
@@ -94,7 +119,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     public void Begin()
     {
         Invariant.Check(_slots.Count == 0 && _reserved == 0);
-        (NowMs, _effect, _doneBefore, _deletion) = (service.Store.NowMs, default, Operation.None, null);
+        (NowMs, _effect, _doneBefore, _deletion) = (store.NowMs, default, Operation.None, null);
     }
 
     /// <summary>All reads and writes until <see cref="EndCommand"/> belong to this command.</summary>
@@ -116,12 +141,12 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     /// <param name="expiresAtMs">0 for never.</param>
     public void Put(SessionKey key, EntryValue value, long expiresAtMs, Intent intent = Intent.Edit)
     {
-        if (service.Limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
+        if (limits.KeyBytes.Refuses(Databases.NameOf(key).Length))
         {
-            throw OperationException.TooLong("key", service.Limits.KeyBytes);
+            throw OperationException.TooLong("key", limits.KeyBytes);
         }
 
-        service.Pages.CheckSize(value);
+        pages.Policy.CheckSize(value);
         var slot = SlotOfWrite(key, intent);
         _effect.Written += IsOver(expiresAtMs) ? default : WriteTally.One(value.Size, isNew: slot.IsMissing);
         Change(slot, ChangeKind.Put, value, expiresAtMs, Changes.Writes);
@@ -173,7 +198,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     public void NoteTtl(SessionKey key, bool allowsSlack = true)
     {
         var slot = SlotOf(key);
-        allowsSlack &= slot.Terms.Role != ExpiryRole.Timer && service.Store.Traits.RenewalSlack.IsOn;
+        allowsSlack &= slot.Terms.Role != ExpiryRole.Timer && store.Traits.RenewalSlack.IsOn;
         slot.PlanExpiry(slot.Terms with { HasNamedTtl = true, AllowsSlack = allowsSlack });
     }
 
@@ -181,7 +206,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     public void NoteTime(SessionKey key)
     {
         var slot = SlotOf(key);
-        var allowsSlack = slot.Terms.Role == ExpiryRole.CheckedByFramework && service.Store.Traits.RenewalSlack.IsOn;
+        var allowsSlack = slot.Terms.Role == ExpiryRole.CheckedByFramework && store.Traits.RenewalSlack.IsOn;
         slot.PlanExpiry(slot.Terms with { AllowsSlack = allowsSlack });
     }
 
@@ -200,12 +225,16 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
         slot.DependOn(Dependency.Value);
         _effect.Done |= Operation.Renew;
         Change(slot, ChangeKind.Renew, value: null, expiresAtMs, Changes.OptionalRenewals);
-        slot.PlanExpiry(new() { HasNamedTtl = true, AllowsSlack = service.Store.Traits.RenewalSlack.IsOn });
+        slot.PlanExpiry(new() { HasNamedTtl = true, AllowsSlack = store.Traits.RenewalSlack.IsOn });
     }
 
     /// <summary>The keys that the commit changes or depends on.</summary>
     public KeySlot[] UsedSlots() =>
         _slots.All is [{ IsUsed: true } only] ? only.Alone : Array.FindAll(_slots.All.ToArray(), slot => slot.IsUsed);
+
+    /// <summary>The keys whose locks the attempt respects. A logout needs none, because its tombstone keeps the order.</summary>
+    public SessionKey[] ListKeysToLock() =>
+        [.. from slot in UsedSlots() where slot.Stores || (slot.Deletes && slot.Order.Leaves is null) select slot.Key];
 
     public Attempt.Conflict Conflict() => new([.. _slots.Keys]);
 
@@ -215,20 +244,20 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     /// <summary>Call this before a large value is built.</summary>
     public void CheckValueSize(long bytes)
     {
-        if (service.Limits.CommandValueBytes.Refuses(bytes))
+        if (limits.CommandValueBytes.Refuses(bytes))
         {
-            throw OperationException.TooLong("value", service.Limits.CommandValueBytes, Outcome.ValueTooLarge);
+            throw OperationException.TooLong("value", limits.CommandValueBytes, Outcome.ValueTooLarge);
         }
     }
 
-    /// <summary>Counts memory in the budget that the work keeps until the attempt ends.</summary>
+    /// <summary>Counts memory in the budget that the request keeps until the attempt ends.</summary>
     public void Hold(long bytes)
     {
         _heldBytes += bytes;
         Cover();
     }
 
-    /// <summary>A large work leaves an eighth of the budget to the other clients.</summary>
+    /// <summary>A large request leaves an eighth of the budget to the other clients.</summary>
     public void DemandRoom(long bytes)
     {
         if (bytes < LargeCollectionBytes)
@@ -236,7 +265,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
             return;
         }
 
-        var limit = service.Limits.BufferedBytes;
+        var limit = limits.BufferedBytes;
         var needed = bytes + (limit.Most / 8);
         if (limit.Refuses(_heldBytes + needed) || bytes > Array.MaxLength)
         {
@@ -265,7 +294,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     private void Cover()
     {
         var bytes = Math.Max(_replyBytes, _heldBytes + Math.Max(0, _writtenBytes - _request.Bytes));
-        if (!service.Limits.Buffers.TryCover(ref _reserved, bytes))
+        if (!limits.Buffers.TryCover(ref _reserved, bytes))
         {
             throw RefusalOf(Math.Max(bytes, _foreseenBytes));
         }
@@ -275,14 +304,14 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     private OperationException RefusalOf(long bytes)
     {
         _wasRefused = true;
-        return !_request.IsBatch && service.Limits.Buffers.IsTooLarge(bytes + _request.Bytes)
-            ? OperationException.ReadsTooMuch(service.Limits.BufferedBytes)
-            : OperationException.Busy(service.Limits.BufferedBytes);
+        return !_request.IsBatch && limits.Buffers.IsTooLarge(bytes + _request.Bytes)
+            ? OperationException.ReadsTooMuch(limits.BufferedBytes)
+            : OperationException.Busy(limits.BufferedBytes);
     }
 
     private bool IsOver(long expiresAtMs) => expiresAtMs != 0 && expiresAtMs <= NowMs;
 
-    private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > service.Limits.KeyBytes.Most;
+    private bool IsTooLong(SessionKey key) => Databases.NameOf(key).Length > limits.KeyBytes.Most;
 
     /// <summary>The slot of a key that the running command uses.</summary>
     private KeySlot SlotOf(SessionKey key) => FindOrAddSlot(key, _commandNumber);
@@ -304,7 +333,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     /// <summary>Such a request would find no room on an idle instance either. A batch is split instead.</summary>
     private void CheckKeyCount(long keys)
     {
-        var (limit, bytes) = (service.Limits.BufferedBytes, keys * SlotBytes);
+        var (limit, bytes) = (limits.BufferedBytes, keys * SlotBytes);
         if (bytes > BufferBudget.ExemptBytes && !_request.IsBatch && limit.Refuses(bytes + _request.Bytes + (limit.Most / 8)))
         {
             throw OperationException.NeverFits(limit);
@@ -314,7 +343,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
     private KeySlot SlotOfWrite(SessionKey key, Intent intent)
     {
         _effect.Done |= Operation.Write;
-        CreatesWithoutCondition |= intent == Intent.Create && !service.Store.Supports(key, Need.Conditions);
+        CreatesWithoutCondition |= intent == Intent.Create && !store.Supports(key, Need.Conditions);
         var slot = SlotOf(key);
         slot.NoteWrite(intent, _command.Arrival);
         return slot;
@@ -322,7 +351,7 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
 
     private ExpiryRole RoleOf(KeySlot slot) =>
         slot.Value is { Kind: EntryKind.Hash }
-        && slot.Recognize(service.Recognizer) is { Framework.Renewal: RenewalStyle.SaveAndExpireAt }
+        && slot.Recognize(recognizer) is { Framework.Renewal: RenewalStyle.SaveAndExpireAt }
             ? ExpiryRole.CheckedByFramework
         : FrameworkLookup.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
         : ExpiryRole.Plain;
@@ -366,6 +395,6 @@ public sealed partial class Transaction(SessionService service) : IMemoryMeter
         (Flushes, _heldBytes, _writtenBytes, _replyBytes, _foreseenBytes, Moments) = (null, 0, 0, 0, 0, 0);
         (UsedOutbox, LazyReads, OwnChanges, Changes) = (null, null, [], Changes.None);
         IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
-        service.Limits.Buffers.Release(TakeReservation(long.MaxValue));
+        limits.Buffers.Release(TakeReservation(long.MaxValue));
     }
 }

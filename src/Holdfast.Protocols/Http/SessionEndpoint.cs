@@ -53,6 +53,7 @@ public sealed class SessionEndpoint(
         SessionKey key = default;
         SessionValue? value = null;
         long? askedAt = null;
+        RequestRecord record = default;
         try
         {
             if (ThreadTurn.IsOver())
@@ -68,7 +69,7 @@ public sealed class SessionEndpoint(
             var problem = _checks.FindProblem(context, path, operation, out var caller, out var life, out var wait);
             if (caller is not null)
             {
-                sessions.Users.NoteServed(Refusals.NameOf(context.Connection.RemoteIpAddress));
+                record = new() { LoggedInFrom = Refusals.NameOf(context.Connection.RemoteIpAddress) };
             }
             else if (problem == ProblemDetails.NotAuthorized)
             {
@@ -131,9 +132,11 @@ public sealed class SessionEndpoint(
                         : await sessions.WriteAsync(key, body.Bytes, life, condition.Value, ArrivalOf(context), context.Connection.RemoteIpAddress);
                     if (outcome is not (Outcome.Missing or Outcome.Exists))
                     {
-                        sessions.Writers.Count(
-                            new(caller?.Name, Via.Http, context.Connection.RemoteIpAddress),
-                            WriteTally.One(body.Bytes.Length, isNew: condition == Condition.Always ? null : condition == Condition.Absent));
+                        record = record with
+                        {
+                            Writer = new(caller?.Name, Via.Http, context.Connection.RemoteIpAddress),
+                            Written = WriteTally.One(body.Bytes.Length, isNew: condition == Condition.Always ? null : condition == Condition.Absent),
+                        };
                     }
 
                     status = (outcome, condition) is (Outcome.Invalid, Condition.Absent) && sessions.Store.WhyUnsupported(key, Need.Conditions) is { } limitation
@@ -178,9 +181,10 @@ public sealed class SessionEndpoint(
             metrics.RecordHttp(method, status, took);
             if ((hasFailed || took >= Trouble.SlowFrom) && !key.Utf8.IsEmpty)
             {
-                sessions.Users.NoteTrouble([key], new(hasFailed, took, IsLostRead: hasFailed && operation.HasFlag(Operation.Read)));
+                record = record with { Trouble = (new(hasFailed, took, IsLostRead: hasFailed && operation.HasFlag(Operation.Read)), [key]) };
             }
 
+            sessions.Observers.NoteAnswered(record);
             if (span is not null)
             {
                 RequestTracing.End(span, status);

@@ -1,4 +1,3 @@
-using Holdfast.Frameworks;
 using Holdfast.Observing;
 using Holdfast.Operations;
 using Holdfast.Protocols.Redis.Batching;
@@ -56,20 +55,12 @@ public sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRequ
         if (command.Failure is null)
         {
             metrics.CountLookups(command.Effect, operation);
-            if (command.KeyCount > 0 && client.Login.Credential is not null)
-            {
-                server.Sessions.Users.NoteServed(client.Address);
-            }
-
-            if (reply.Kind == ReplyKind.Integer)
-            {
-                NoteLogins(command, reply.Number);
-            }
+            command.Command?.OnSuccess?.Invoke(command, reply);
         }
 
-        if (command.Effect.Written.Writes > 0)
+        var hasStored = command.Effect.Written.Writes > 0;
+        if (hasStored)
         {
-            server.Sessions.Writers.Count(WriterOf(client), command.Effect.Written);
             client.NoteStored();
         }
 
@@ -80,11 +71,16 @@ public sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRequ
         }
 
         var ended = time.GetTimestamp();
-        var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(command.Arrival.Latest, ended));
-        if (command.IsAdmitted && (hasFailed || took + command.Arrival.Uncertainty >= Trouble.SlowFrom))
-        {
-            NoteTrouble(command, operation, hasFailed, took);
-        }
+        var isServed = command is { Failure: null, KeyCount: > 0 } && client.Login.Credential is not null;
+        server.Sessions.Observers.NoteAnswered(
+            new()
+            {
+                LoggedInFrom = isServed ? client.Address : null,
+                Written = command.Effect.Written,
+                Writer = hasStored ? WriterOf(client) : default,
+                Trouble = FindTrouble(command, ended) is { } trouble ? (trouble, command.NamedKeys()) : null,
+            }
+        );
 
         if (client.Pending.Queued is not null && command.IsAdmitted && command.Command!.Has(Traits.EndsTransaction))
         {
@@ -187,36 +183,20 @@ public sealed class Dispatcher(RedisServer server, CommandMetrics metrics, IRequ
 
     /// <summary>After this process has stood still, only the client's hang-up shows that a command has waited for long.</summary>
     /// <remarks>A proxy that hangs up on a silent instance has another one.</remarks>
-    private void NoteTrouble(Call call, Operation operation, bool hasFailed, TimeSpan took)
+    private Trouble? FindTrouble(PendingCommand command, long ended)
     {
-        var (isProxied, isSlow) = (call.Client.Waiting.Fence is not null, took >= Trouble.SlowFrom);
-        var isLost = hasFailed || ((isSlow || !isProxied) && call.Client.Connection.Wire.HasClosed());
-        if (isLost || isSlow)
+        var (hasFailed, took) = (command.Failure is OperationException, time.GetElapsedTime(command.Arrival.Latest, ended));
+        var tookAtMost = took + command.Arrival.Uncertainty;
+        if (!command.IsAdmitted || (!hasFailed && tookAtMost < Trouble.SlowFrom))
         {
-            Trouble trouble = new(
-                hasFailed,
-                isSlow ? took : took + call.Arrival.Uncertainty,
-                isLost && operation.HasFlag(Operation.Read),
-                isProxied
-            );
-            server.Sessions.Users.NoteTrouble(call.NamedKeys(), trouble);
+            return null;
         }
-    }
 
-    /// <summary>Holdfast.AspNetCore ends logins with HDEL, and begins one with a script that gets the name of its mark.</summary>
-    private void NoteLogins(Call call, long reply)
-    {
-        const int KeyOfScriptAt = 3;
-        const int MarkAt = 7;
-        var words = call.Arguments;
-        if (call.Command is { Name: "HDEL" } && LoginKeys.IsIndex(call.Key))
-        {
-            server.Sessions.Users.NoteLoginsEnded(call.Key, words.From(2), reply, call.Client.Origin);
-        }
-        else if (reply >= 0 && words.Count > MarkAt && LoginKeys.BeginsLogin(words[KeyOfScriptAt].Span, words[MarkAt].Span))
-        {
-            server.Sessions.Users.NoteLoginBegun();
-        }
+        var (isProxied, isSlow) = (command.Client.Waiting.Fence is not null, took >= Trouble.SlowFrom);
+        var isLost = hasFailed || ((isSlow || !isProxied) && command.Client.Connection.Wire.HasClosed());
+        return isLost || isSlow
+            ? new(hasFailed, isSlow ? took : tookAtMost, isLost && command.Operation.HasFlag(Operation.Read), isProxied)
+            : null;
     }
 
     /// <summary>The reply of EXEC has the errors of its commands.</summary>

@@ -145,7 +145,7 @@ internal sealed partial class EndEndpoint(
         var next = request.From is { } from && databases.Contains(from.Database) ? from : After(request.From?.Database ?? -1);
         while (next is not null && service.Time.GetElapsedTime(began) < s_stepLength)
         {
-            var page = await service.Listing!.ListAsync(next.Database, next.Cursor, PageKeys, context.RequestAborted);
+            var page = await service.Listing.Keys!.ListAsync(next.Database, next.Cursor, PageKeys, context.RequestAborted);
             Demand(page.Result);
             var keys = page
                 .Keys.Select(listed => listed.Key)
@@ -172,10 +172,10 @@ internal sealed partial class EndEndpoint(
     private string? FindObstacle(int[] databases) =>
         mover.Describe().IsForwarding && request is { Database: null } or { Prefix: null }
             ? "The other store of the move may have data of other programs too. Give both --database and --starting-with."
-        : service.Listing is null
+        : service.Listing.Keys is null
         || !databases.All(database => service.Store.Supports(Databases.KeyOf(database, default), Need.WholeDatabase))
             ? "A search needs listing, and this storage cannot list all of these databases. Name one with --database, or end each session by its key."
-        : !service.Listing.CanList
+        : !service.Listing.Keys.CanList
             ? "A search needs listing, which is off. Start Holdfast with --listing or listing.key_file. Each key then becomes listable at its next use."
         : null;
 

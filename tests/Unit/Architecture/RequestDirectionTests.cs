@@ -8,14 +8,15 @@ public sealed partial class RequestDirectionTests
 {
     private const string Folder = "src/Holdfast.Core/Transactions/";
 
-    /// <summary>These start requests, so they stand above the runner.</summary>
-    private static readonly string[] s_callers = ["SessionService.cs", "SingleRequest.cs", "Ending/"];
+    /// <summary>These start requests, so they stand above the runner. A request itself carries the state of all parts.</summary>
+    private static readonly string[] s_callers = ["SessionService.cs", "SingleRequest", "Ending/", "Request.cs"];
 
     [Theory]
-    [InlineData("Requests/", "Transaction", "KeySlot", "Committing/", "Running/")]
-    [InlineData("Logouts/", "Transaction", "Requests/", "Committing/", "Running/")]
-    [InlineData("", "Committing/", "Running/")]
-    [InlineData("Committing/", "Running/")]
+    [InlineData("Requests/", "SessionService", "Transaction", "KeySlot", "Committing/", "Running/")]
+    [InlineData("Logouts/", "SessionService", "Transaction", "Request.cs", "Requests/", "Committing/", "Running/")]
+    [InlineData("", "SessionService", "Committing/", "Running/")]
+    [InlineData("Committing/", "SessionService", "Running/")]
+    [InlineData("Running/", "SessionService")]
     public void A_part_names_no_type_of_the_parts_above_it(string part, params string[] above)
     {
         var forbidden = above

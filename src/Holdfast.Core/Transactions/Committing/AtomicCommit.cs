@@ -26,7 +26,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
     {
-        Ended = SavesSession ? Service.Tombstones.Ended : Ended;
+        Ended = SavesSession ? Tombstones.Ended : Ended;
         return afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones || !Ended.IsEmpty
             ? SendWithCareAsync(afterConflict)
             : Request.Calls.CommitAsync(ListChanges(records: null));
@@ -38,7 +38,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
     {
         if (afterConflict && SavesSession)
         {
-            Ended = Service.Tombstones.Ended = await EndedLists.ReadAsync(Request.Calls.ReadRecordAsync);
+            Ended = Tombstones.Ended = await EndedLists.ReadAsync(Request.Calls.ReadRecordAsync);
         }
 
         if ((afterConflict || !Ended.IsEmpty) && !await TryObeyAsync(guard => afterConflict || IsOfSessionSave(guard)))
@@ -89,7 +89,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
         ValueTask<WriteResult> NoteMissing(CancellationToken _)
         {
-            Service.Tombstones.NoteMissing(Slots, refusal);
+            Tombstones.NoteMissing(Slots, refusal);
             return new(WriteResult.Ok);
         }
     }

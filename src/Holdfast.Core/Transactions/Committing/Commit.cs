@@ -23,14 +23,16 @@ public abstract class Commit(Request request, in CommitPlan plan)
 
     protected Request Request => request;
 
-    protected SessionService Service => request.Service;
+    protected IEntryStore Store => request.Gate.Store;
+
+    protected Tombstones Tombstones => request.Transaction.Tombstones;
 
     /// <summary>Whether each request uses one key. A batch may assume so, because it is split before anything is dropped.</summary>
     private bool HasSeparateKeys => request.IsBatch || Slots.Length + Flushed.Length == 1;
 
     /// <summary>True for an MSET on Cassandra. It cannot be refused whole, because its first keys may be stored already.</summary>
     private bool IsKeyByKey =>
-        !Service.Store.Supports(Need.MultiKeyCommits) && Slots.Count(static slot => slot.Change == ChangeKind.Put) > 1;
+        !Store.Supports(Need.MultiKeyCommits) && Slots.Count(static slot => slot.Change == ChangeKind.Put) > 1;
 
     /// <param name="afterConflict">A conflict does not name its key. So the next commit reads its tombstones first.</param>
     /// <exception cref="AttemptException">A read has failed before any session was changed.</exception>
@@ -42,7 +44,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
             if (
                 guard is { Writes: [var write], IsFinal: true }
                 && !write.Order.Has(Intent.Create | Intent.MoveTo)
-                && Service.Tombstones.Unsaved.Find(guard.Key) is { } unsaved
+                && Tombstones.Unsaved.Find(guard.Key) is { } unsaved
                 && IsStopped(write, unsaved)
             )
             {
@@ -58,7 +60,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
 
     /// <summary>Whether a final tombstone drops a write.</summary>
     protected bool IsStopped(KeySlot save, Tombstone final) =>
-        Service.Tombstones.Final.Stops(final, save.Session!.Value, save.LoadedAtMs);
+        Tombstones.Final.Stops(final, save.Session!.Value, save.LoadedAtMs);
 
     protected Verdict Judge(KeySlot save, Tombstone tombstone)
     {
@@ -89,7 +91,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
         }
 
         var read = await request.Calls.ReadManyAsync(places.ConvertAll(place => Guards[place].Key), static (_, _) => true);
-        var nowMs = Service.Store.NowMs + Service.Store.State.ClockErrorMs();
+        var nowMs = Store.NowMs + Store.State.ClockErrorMs();
         List<KeySlot> refused = [];
         foreach (var (index, place) in places.Index())
         {
@@ -122,7 +124,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
         // The commands of a batch have different arrivals, and see each other's writes. So only a single command is dropped.
         if (request.IsBatch && Array.Exists(Slots, slot => slot.DroppedBy is not (null or TombstoneKind.Final)))
         {
-            throw new AttemptException(new Attempt.MustSplit());
+            throw new AttemptException(new Attempt.Split());
         }
 
         // To drop the new name of a key would lose its value. In the next attempt, the command finds the tombstone and fails.
@@ -144,8 +146,8 @@ public abstract class Commit(Request request, in CommitPlan plan)
         {
             Invariant.Check(slot.Change != ChangeKind.Renew || slot.Basis is not null);
             Invariant.Check(slot.Change != ChangeKind.Delete || slot.DroppedBy is null); // only a write is ever dropped
-            changes[count++] = slot.ToChange(Service.Store.Supports(slot.Key, Need.Conditions));
-            if (slot.Change == ChangeKind.Put && Service.Store.State.IsShortOfSpace() && IsNeededByUser(slot))
+            changes[count++] = slot.ToChange(Store.Supports(slot.Key, Need.Conditions));
+            if (slot.Change == ChangeKind.Put && Store.State.IsShortOfSpace() && IsNeededByUser(slot))
             {
                 changes[count - 1] = changes[count - 1] with { IsNeededByUser = true };
             }
@@ -170,7 +172,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
         // One of the clients may be a slow page, and another the next login.
         if (save is { IsShared: true, Session.Reuse: not IdReuse.Never })
         {
-            throw new AttemptException(new Attempt.MustSplit());
+            throw new AttemptException(new Attempt.Split());
         }
 
         save.DroppedBy = IsStopped(save, tombstone) ? TombstoneKind.Final : save.DroppedBy;

@@ -42,14 +42,14 @@ public readonly record struct CommitFacts(Clocks Clocks)
 
     /// <param name="beganAtMs">When the attempt began, by the store's clock; null if the caller does not need <see cref="HasReadStandby"/>.</param>
     public static CommitFacts Read(Request request, long? beganAtMs = null) =>
-        new(new(request.Service.Time, request.Service.Store))
+        new(new(request.Gate.Time, request.Gate.Store))
         {
             ArrivedAt = request.ArrivedAt,
             IsBatch = request.IsBatch,
             Connection = request.Client.Past.Id,
             HasWaited = request.HasWaited,
             RepeatedUpTo = request.Client.Past.RepeatedUpTo,
-            HasReadStandby = beganAtMs is { } sinceMs && request.Service.Store.State.HasReadStandbySince(sinceMs),
+            HasReadStandby = beganAtMs is { } sinceMs && request.Gate.Store.State.HasReadStandbySince(sinceMs),
         };
 
     /// <summary>Whether a logout may have overtaken a save, because the save has waited, or a proxy has sent it a second time.</summary>

@@ -59,14 +59,14 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
 
     private static CommitPlan ForCommit(Transaction transaction, in CommitFacts facts, Changes changes)
     {
-        var (service, slots) = (transaction.Service, transaction.UsedSlots());
+        var slots = transaction.UsedSlots();
         foreach (var slot in slots)
         {
-            slot.Recognize(service.Recognizer);
+            slot.Recognize(transaction.Recognizer);
         }
 
-        CommitNeeds.Check(service.Store, slots, transaction.Relaxation);
-        if ((facts.Done & Preparations.Pages) == 0 && TransactionPages.MustSave(slots, service.Pages))
+        CommitNeeds.Check(transaction.Store, slots, transaction.Relaxation);
+        if ((facts.Done & Preparations.Pages) == 0 && TransactionPages.MustSave(slots, transaction.PagePolicy))
         {
             return new(CommitStep.SavePages, changes) { Slots = slots };
         }
@@ -77,7 +77,10 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
         }
 
         // An optional renewal may run twice. Its commit can also end in doubt, and must then not replace a later receipt.
-        var (needsReceipts, isAtomic) = (facts.NeedsReceipts && changes > Changes.OptionalRenewals, service.Tombstones.AreAtomic);
+        var (needsReceipts, isAtomic) = (
+            facts.NeedsReceipts && changes > Changes.OptionalRenewals,
+            transaction.Tombstones.AreAtomic
+        );
         if (needsReceipts && !isAtomic)
         {
             return new(CommitStep.RefuseReceipt, changes);
@@ -90,8 +93,8 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
             Slots = slots,
             Flushed = flushed,
             Guards = isAtomic
-                ? GuardPlan.ForAtomicCommit(service.Tombstones, slots, flushed, facts)
-                : GuardPlan.ForStepwiseCommit(service.Tombstones, slots, facts),
+                ? GuardPlan.ForAtomicCommit(transaction.Tombstones, slots, flushed, facts)
+                : GuardPlan.ForStepwiseCommit(transaction.Tombstones, slots, facts),
         };
     }
 

@@ -11,6 +11,7 @@ namespace Holdfast.Transactions.Committing;
 internal sealed class SlackRenewals
 {
     private readonly Transaction _transaction;
+    private readonly Watches _watches;
     private readonly RenewalSlack _slack;
     private readonly KeySlot[] _slots;
 
@@ -20,9 +21,10 @@ internal sealed class SlackRenewals
     /// <summary>Whether this object has asked the store. Until then, the entry of a put is only a recalled copy.</summary>
     private bool _hasRead;
 
-    public SlackRenewals(Transaction transaction)
+    public SlackRenewals(Transaction transaction, Watches watches)
     {
-        var store = transaction.Service.Store;
+        _watches = watches;
+        var store = transaction.Store;
         (_transaction, _slack, _slots) = (transaction, store.Traits.RenewalSlack, transaction.UsedSlots());
         _stored = Array.ConvertAll(_slots, slot => IsPut(slot) ? store.Recall(slot.Key) : slot.Basis);
     }
@@ -30,7 +32,7 @@ internal sealed class SlackRenewals
     /// <summary>Whether a change may get slack, or may replace an entry that has had some.</summary>
     public static bool Concern(Transaction transaction)
     {
-        var mayReplaceSlack = MayReplaceSlack(transaction.Service, transaction.NowMs);
+        var mayReplaceSlack = MayReplaceSlack(transaction);
         foreach (var slot in transaction.Slots)
         {
             if (slot.Stores && (slot.Terms.AllowsSlack || slot.SlackOrigin is not null || (mayReplaceSlack && !slot.IsRead)))
@@ -62,7 +64,7 @@ internal sealed class SlackRenewals
 
         foreach (var slot in _slots.Where(slot => slot.Stores))
         {
-            _transaction.Service.Watches.NoteWritten(slot.Key);
+            _watches.NoteWritten(slot.Key);
         }
 
         return true;
@@ -72,7 +74,7 @@ internal sealed class SlackRenewals
     /// <exception cref="AttemptException">The storage is away.</exception>
     public async ValueTask PlanAsync()
     {
-        if (!_hasRead && MayReplaceSlack(_transaction.Service, _transaction.NowMs) && !All(IsKnownWellEnough))
+        if (!_hasRead && MayReplaceSlack(_transaction) && !All(IsKnownWellEnough))
         {
             await TryReadAsync();
         }
@@ -86,8 +88,8 @@ internal sealed class SlackRenewals
         }
     }
 
-    private static bool MayReplaceSlack(SessionService service, long nowMs) =>
-        service.Store.Traits.RenewalSlack.IsOn || service.ReportedSlack.MayBeWrittenBack(nowMs);
+    private static bool MayReplaceSlack(Transaction transaction) =>
+        transaction.Store.Traits.RenewalSlack.IsOn || transaction.ReportedSlack.MayBeWrittenBack(transaction.NowMs);
 
     private static bool IsPut(KeySlot slot) => slot.Change == ChangeKind.Put;
 

@@ -30,7 +30,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
             if (
                 slot is { Change: ChangeKind.Put, Session: { } session }
                 && slot.Order.Has(Intent.Create)
-                && Service.Tombstones.Final.ProtectionOf(slot.Key, session) == Protection.LaterDelete
+                && Tombstones.Final.ProtectionOf(slot.Key, session) == Protection.LaterDelete
             )
             {
                 return CreateAndConfirmAsync(slot.Key, slot.ExpiresAtMs);
@@ -50,7 +50,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
         return await (await SendAllAsync()).ThenAsync(
             async _ =>
                 await ReadAsync(key) is { Status: not StoreStatus.NotFound } read ? read
-                : expiresAtMs != 0 && expiresAtMs <= Service.Store.NowMs + TimeSpan.MillisecondsPerSecond ? WriteResult.Ok
+                : expiresAtMs != 0 && expiresAtMs <= Store.NowMs + TimeSpan.MillisecondsPerSecond ? WriteResult.Ok
                 : throw new OperationException(Discarded, Outcome.Overtaken),
             Request.Token
         );
@@ -99,7 +99,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
     {
         if (tombstone.Status != StoreStatus.Ok)
         {
-            Service.Tombstones.NoteMissing(Slots, tombstone);
+            Tombstones.NoteMissing(Slots, tombstone);
         }
 
         return IsFinalLogout && tombstone.Status != StoreStatus.OutOfSpace ? tombstone : WriteResult.Ok;
@@ -142,7 +142,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
             return null;
         }
 
-        var read = await store.ReadAsync(Service.Tombstones.KeyOf(key), token).ConfigureAwait(false);
+        var read = await store.ReadAsync(Tombstones.KeyOf(key), token).ConfigureAwait(false);
         using var value = read.Entry?.Value;
         if (value is null)
         {

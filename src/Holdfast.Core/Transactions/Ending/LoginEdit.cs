@@ -58,7 +58,7 @@ internal abstract class LoginEdit(SessionService service, SessionKey key) : Sing
 
         protected override async ValueTask RunCommandAsync()
         {
-            var seconds = Math.Min((long)LoginKeys.MaxCookieAge.TotalSeconds, Transaction.Service.Limits.CommandLifeSeconds.Most);
+            var seconds = Math.Min((long)LoginKeys.MaxCookieAge.TotalSeconds, Transaction.Limits.CommandLifeSeconds.Most);
             var untilMs = Transaction.NowMs + (seconds * 1000);
             var hash = await ReadHashAsync() ?? new HashValue(default, Transaction);
             await hash.SetAsync([

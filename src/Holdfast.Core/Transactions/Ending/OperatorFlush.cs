@@ -9,6 +9,8 @@ namespace Holdfast.Transactions.Ending;
 /// <summary>Empties databases for <c>sessions end-all</c>. It lists their keys first, so that no page can save one of those sessions again.</summary>
 public sealed class OperatorFlush(SessionService service, int[] databases, List<EndedList> lists) : SingleRequest(service)
 {
+    private readonly DatabaseListing _listing = service.Listing;
+
     public static async Task<Outcome> RunAsync(SessionService service, int[] databases)
     {
         List<EndedList> lists = [];
@@ -38,12 +40,12 @@ public sealed class OperatorFlush(SessionService service, int[] databases, List<
     {
         foreach (var database in databases)
         {
-            await Transaction.FlushAsync(database);
+            await _listing.FlushAsync(Transaction, database);
         }
 
         if (lists.Count > 0)
         {
-            Transaction.OwnChanges = [(await EndedLists.ReadAsync(Calls.ReadRecordAsync)).Add(lists, Service.Store.NowMs)];
+            Transaction.OwnChanges = [(await EndedLists.ReadAsync(Calls.ReadRecordAsync)).Add(lists, Gate.Store.NowMs)];
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Holdfast.Transactions.Paged;
 /// otherwise win each race against another instance, and against a long read.
 /// </summary>
 /// <remarks>The lease only makes the race fair. Commits are correct without it, so it may expire or be lost at any time.</remarks>
-internal sealed class CollectionLease(SessionService service, Request request) : IArbiter
+internal sealed class CollectionLease(StoreGate gate, Request request) : IArbiter
 {
     /// <summary>The first conflict under the local lock can still come from a local write that was on its way.</summary>
     private const int LossesWithout = 2;
@@ -26,11 +26,11 @@ internal sealed class CollectionLease(SessionService service, Request request) :
     private List<long> _held = [];
     private int _losses;
     private long _durationMs = ShortestMs;
-    private long _attemptBeganMs = service.Store.NowMs;
+    private long _attemptBeganMs = gate.Store.NowMs;
     private long _endsAtMs;
 
-    /// <summary>After its expiry, the entry of a lease may be that of another work.</summary>
-    private List<long> Held => _held.Count == 0 || service.Store.NowMs < _endsAtMs ? _held : [];
+    /// <summary>After its expiry, the entry of a lease may be that of another request.</summary>
+    private List<long> Held => _held.Count == 0 || gate.Store.NowMs < _endsAtMs ? _held : [];
 
     /// <summary>The ids of the collections that the present attempt has opened.</summary>
     public List<long> Opened { get; } = [];
@@ -40,11 +40,11 @@ internal sealed class CollectionLease(SessionService service, Request request) :
         if (Opened.Count > 0 && ++_losses >= LossesWithout)
         {
             _wanted = [.. Opened.Distinct()];
-            _durationMs = Math.Clamp(AttemptsPerLease * (service.Store.NowMs - _attemptBeganMs), _durationMs, LongestMs);
+            _durationMs = Math.Clamp(AttemptsPerLease * (gate.Store.NowMs - _attemptBeganMs), _durationMs, LongestMs);
         }
     }
 
-    /// <summary>For the commit of a collection: it ends the own lease, or else yields to that of another work.</summary>
+    /// <summary>For the commit of a collection: it ends the own lease, or else yields to that of another request.</summary>
     public Change ChangeFor(long collection) =>
         Held.Contains(collection) ? EndOf(collection) : new(ChangeKind.Check, PageKeys.Lease(collection), Condition.Absent);
 
@@ -52,7 +52,7 @@ internal sealed class CollectionLease(SessionService service, Request request) :
 
     public async ValueTask BeforeAttemptAsync()
     {
-        _attemptBeganMs = service.Store.NowMs;
+        _attemptBeganMs = gate.Store.NowMs;
         if (_wanted.Count == 0)
         {
             return;
@@ -61,18 +61,17 @@ internal sealed class CollectionLease(SessionService service, Request request) :
         Release();
         for (var pauseMs = 1; !await TryTakeAsync(); pauseMs = Math.Min(pauseMs + 1, LongestPauseMs))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), service.Time, request.Token)
-                .ConfigureAwait(Continuations.Quietly);
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), gate.Time, request.Token).ConfigureAwait(Continuations.Quietly);
         }
 
-        (_wanted, _attemptBeganMs) = ([], service.Store.NowMs);
+        (_wanted, _attemptBeganMs) = ([], gate.Store.NowMs);
     }
 
     public void Release()
     {
         foreach (var collection in Held)
         {
-            _ = service.CommitOnceAsync(EndOf(collection)).AsTask();
+            _ = gate.CommitOnceAsync(EndOf(collection)).AsTask();
         }
 
         _held.Clear();
@@ -80,7 +79,7 @@ internal sealed class CollectionLease(SessionService service, Request request) :
 
     private static Change EndOf(long collection) => new(ChangeKind.Delete, PageKeys.Lease(collection));
 
-    /// <summary>Returns false while another work has a lease. If the store takes no writes, the work goes on without one.</summary>
+    /// <summary>Returns false while another request has a lease. If the store takes no writes, the request goes on without one.</summary>
     private async ValueTask<bool> TryTakeAsync()
     {
         var keys = _wanted.ConvertAll(PageKeys.Lease);
@@ -89,7 +88,7 @@ internal sealed class CollectionLease(SessionService service, Request request) :
             return false;
         }
 
-        _endsAtMs = service.Store.NowMs + _durationMs;
+        _endsAtMs = gate.Store.NowMs + _durationMs;
         var result = await request.Calls.CommitOwnAsync([
             .. keys.Select(key => new Change(ChangeKind.Put, key, Condition.Absent) { EndsAtMs = _endsAtMs }),
         ]);

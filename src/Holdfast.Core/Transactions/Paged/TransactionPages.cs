@@ -1,4 +1,5 @@
 using Holdfast.Pages;
+using Holdfast.Pages.Repair;
 using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Requests;
@@ -7,18 +8,23 @@ using Holdfast.Values.Paging;
 
 namespace Holdfast.Transactions.Paged;
 
+/// <summary>What all transactions share about paged collections.</summary>
+public sealed record PagedCollections(PagePolicy Policy, RepairedCollections Repaired);
+
 /// <summary>The paged collections of a transaction. A collection changes its form only here, just before the commit.</summary>
-public sealed class TransactionPages(SessionService service, Request request, Transaction transaction) : IPageCalls
+public sealed class TransactionPages(PagedCollections shared, Request request) : IPageCalls
 {
     private static readonly WriteResult s_lostPage = WriteResult.Damaged("a page of a collection is missing or outdated");
 
-    private readonly CollectionLease _lease = new(service, request);
+    private readonly CollectionLease _lease = new(request.Gate, request);
 
     private long _pageBytes;
 
-    long IPageCalls.NowMs => service.Store.NowMs;
+    long IPageCalls.NowMs => request.Gate.Store.NowMs;
 
-    private PageContext PageContext => new(this, transaction, service.Pages.Limits, service.Pages.Cache);
+    private PageContext PageContext => new(this, Transaction, shared.Policy.Limits, shared.Policy.Cache);
+
+    private Transaction Transaction => request.Transaction;
 
     private StoreCalls Calls => request.Calls;
 
@@ -26,10 +32,10 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
     public EntryValue Open(SessionKey key, in Entry root)
     {
         StoredCollection collection = new(key, root.Kind, root.Value.ToMemory(), PageContext);
-        if (service.Repaired.NeedsCheck(collection.Id))
+        if (shared.Repaired.NeedsCheck(collection.Id))
         {
             throw new AttemptException(
-                new Attempt.Postponed(service.Repaired.CheckAsync(key, collection.Id, service.Pages.Limits))
+                new Attempt.Postponed(shared.Repaired.CheckAsync(key, collection.Id, shared.Policy.Limits))
             );
         }
 
@@ -71,12 +77,12 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
         var entries = keys is [var only]
             ? [Calls.EntryOf(await Calls.ReadAsync(only), only)]
             : (await Calls.ReadManyAsync(keys, static (_, _) => true)).Entries;
-        await transaction.YieldIfLongAsync(hasWaited: true, _pageBytes + entries.Sum(entry => entry?.Value.Length ?? 0L));
+        await Transaction.YieldIfLongAsync(hasWaited: true, _pageBytes + entries.Sum(entry => entry?.Value.Length ?? 0L));
         return entries;
     }
 
     async ValueTask IPageCalls.PauseAsync(long pageBytes) =>
-        await transaction.YieldIfLongAsync(hasWaited: false, _pageBytes += pageBytes);
+        await Transaction.YieldIfLongAsync(hasWaited: false, _pageBytes += pageBytes);
 
     async ValueTask IPageCalls.UploadAsync(Change[] changes)
     {
@@ -84,7 +90,7 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
         if (result.Status != StoreStatus.Ok)
         {
             throw new AttemptException(
-                result.IsConflict() ? transaction.Conflict() : Attempt.Of(new(StoreOperation.Write, result))
+                result.IsConflict() ? Transaction.Conflict() : Attempt.Of(new(StoreOperation.Write, result))
             );
         }
     }
@@ -93,8 +99,8 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
     {
         var root = Calls.EntryOf(await Calls.ReadAsync(key), key);
         root?.Value.Dispose();
-        var isSame = root is { } found && found.Kind.IsPaged() && found.Version == transaction.FindSlot(key)!.Basis?.Version;
-        return new AttemptException(isSame ? Attempt.Of(new(StoreOperation.Read, s_lostPage, key)) : transaction.Conflict());
+        var isSame = root is { } found && found.Kind.IsPaged() && found.Version == Transaction.FindSlot(key)!.Basis?.Version;
+        return new AttemptException(isSame ? Attempt.Of(new(StoreOperation.Read, s_lostPage, key)) : Transaction.Conflict());
     }
 
     public static bool MustSave(KeySlot[] slots, PagePolicy policy)
@@ -114,7 +120,7 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
     {
         foreach (var slot in slots.Where(slot => slot.Change == ChangeKind.Put))
         {
-            switch (slot.Value, service.Pages.WantsPages(slot.Value))
+            switch (slot.Value, shared.Policy.WantsPages(slot.Value))
             {
                 case (PagedCollection paged, true):
                     slot.PlanPages(await StoredCollection.Of(paged).SaveAsync(slot.Key));
@@ -142,7 +148,7 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
             {
                 foreach (var (address, page) in put.Writes.Puts)
                 {
-                    service.Pages.Cache.Add(put.Collection, address, page);
+                    shared.Policy.Cache.Add(put.Collection, address, page);
                 }
             }
         }
@@ -154,7 +160,7 @@ public sealed class TransactionPages(SessionService service, Request request, Tr
 
     private async ValueTask<PagedPut> SpreadAsync(SessionKey key, CollectionValue packed)
     {
-        transaction.Hold((long)packed.Count * CollectionBuilder.SortBytesPerItem);
+        Transaction.Hold((long)packed.Count * CollectionBuilder.SortBytesPerItem);
         await Task.Yield();
         CollectionBuilder builder = new(key, packed.Kind, PageContext);
         await builder.AddAsync(packed);

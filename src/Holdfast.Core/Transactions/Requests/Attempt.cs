@@ -4,8 +4,8 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Transactions.Requests;
 
-/// <summary>How one attempt of a transaction has ended. The runner decides what follows.</summary>
-public abstract record Attempt
+/// <summary>How one attempt of a transaction has ended. The runner decides what follows, and returns the end of the last attempt.</summary>
+public closed record Attempt
 {
     /// <summary>The changes are committed, or there were none.</summary>
     public sealed record Done : Attempt
@@ -23,9 +23,9 @@ public abstract record Attempt
     public sealed record Postponed(Task Until) : Attempt;
 
     /// <summary>A call of the store has failed.</summary>
-    public abstract record StorageFailed(StorageError Error) : Attempt;
+    public closed record StorageFailed(StorageError Error) : Attempt;
 
-    /// <summary>The storage is away. Nothing was applied, unless the work was stopped in the middle of its commit.</summary>
+    /// <summary>The storage is away. Nothing was applied, unless the request was stopped in the middle of its commit.</summary>
     public sealed record Outage(StorageError Error) : StorageFailed(Error);
 
     /// <summary>The storage went away during the commit, which may have taken effect. The commands must not run again.</summary>
@@ -34,11 +34,13 @@ public abstract record Attempt
     /// <summary>Waiting would not help, as with a full disk or a damaged entry.</summary>
     public sealed record Refused(StorageError Error) : StorageFailed(Error);
 
-    /// <summary>The work has met a limit, or a bug.</summary>
-    public sealed record Threw(OperationException Error) : Attempt;
+    /// <summary>The request ends with an error: it has met a limit or a bug, or the runner has given up on the storage.</summary>
+    /// <param name="IsInDoubt">Whether the changes may have taken effect all the same.</param>
+    /// <param name="IsPermanent">False after an outage, in which another instance might serve.</param>
+    public sealed record Failed(OperationException Error, bool IsInDoubt, bool IsPermanent) : Attempt;
 
-    /// <summary>A logout or a disconnect concerns only some commands of a batch. Nothing was applied.</summary>
-    public sealed record MustSplit : Attempt;
+    /// <summary>The commands must run in smaller groups, for example because a logout concerns only some. Nothing was applied.</summary>
+    public sealed record Split : Attempt;
 
     /// <summary>A save would undo a later logout, so its request must get an error. Nothing was applied.</summary>
     /// <param name="ArrivedAt">The timestamp at which that save reached Holdfast.</param>

@@ -1,14 +1,14 @@
 namespace Holdfast.Transactions.Requests;
 
-/// <summary>Helps a work that keeps losing against other instances. The runner's own locks reach only this process.</summary>
+/// <summary>Helps a request that keeps losing against other instances. The runner's own locks reach only this process.</summary>
 public interface IArbiter
 {
-    /// <summary>The work has lost although it holds the local lock.</summary>
+    /// <summary>The request has lost although it holds the local lock.</summary>
     void NoteLost();
 
     /// <exception cref="AttemptException">A call of the store has failed.</exception>
     ValueTask BeforeAttemptAsync();
 
-    /// <summary>The work gives up its local lock. This must not wait for the store.</summary>
+    /// <summary>The request gives up its local lock. This must not wait for the store.</summary>
     void Release();
 }

@@ -9,10 +9,10 @@ public readonly struct StoreCalls(Request request)
 {
     public static WriteResult Stopped { get; } = WriteResult.Unavailable("the command has stopped waiting for the storage");
 
-    private IEntryStore Store => request.Service.Store;
+    private IEntryStore Store => request.Gate.Store;
 
     /// <summary>Why the request must not reach the store; null if it may.</summary>
-    private WriteResult? Obstacle => request.Service.Obstacle ?? (request.IsStopped ? Stopped : null);
+    private WriteResult? Obstacle => request.Gate.Obstacle ?? (request.IsStopped ? Stopped : null);
 
     public ValueTask<EntryResult> ReadAsync(SessionKey key) =>
         Obstacle is { } obstacle ? new(EntryResult.Failed(obstacle)) : Store.ReadAsync(key, request.Token);
@@ -22,7 +22,7 @@ public readonly struct StoreCalls(Request request)
     public Entry? EntryOf(in EntryResult read, in SessionKey key)
     {
         ThrowIfFailed(read.Status == StoreStatus.NotFound ? WriteResult.Ok : read.Result, key);
-        request.Service.NoteServedRead();
+        request.Gate.NoteServedRead();
         return read.Entry;
     }
 
@@ -43,7 +43,7 @@ public readonly struct StoreCalls(Request request)
             ? Snapshot.Failed(obstacle)
             : await Store.ReadManyAsync(keys, wantsValue, request.Token);
         ThrowIfFailed(read.Result, keys[0]);
-        request.Service.NoteServedRead();
+        request.Gate.NoteServedRead();
         return read;
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Observing;
 using Holdfast.Storage;
 using Holdfast.Telemetry;
 using Holdfast.Transactions.Committing;
@@ -7,110 +8,159 @@ using Holdfast.Transactions.Requests;
 namespace Holdfast.Transactions.Running;
 
 /// <summary>Ends an attempt: it asks for the <see cref="CommitPlan"/>, takes the steps that it names, and prepares the commit.</summary>
-internal static class Committer
+public sealed class Committer(Watches watches, IUserObserver users)
 {
     private static readonly WriteResult s_tooOld = WriteResult.Permanent(
         "a write was held up for 5 minutes, and might undo a logout; find out why Holdfast or its client stood still"
     );
 
-    /// <summary>Returns null if the attempt needs a commit. That is then ready in <see cref="Work.Commit"/>.</summary>
-    public static ValueTask<Attempt?> EndAsync(Work work) =>
-        work.Service.Broker.Events.Classes.SendsExpired ? SendExpiredEventsFirstAsync(work) : FollowPlanAsync(work, default);
+    /// <summary>Returns null if the attempt needs a commit. That is then ready in <see cref="Request.Commit"/>.</summary>
+    public ValueTask<Attempt?> EndAsync(Request request) =>
+        request.Transaction.Broker.Events.Classes.SendsExpired
+            ? SendExpiredEventsFirstAsync(request)
+            : FollowPlanAsync(request, default);
 
     /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public static async ValueTask<Attempt> ConcludeAsync(Work work, WriteResult result)
+    public async ValueTask<Attempt> ConcludeAsync(Request request, WriteResult result)
     {
-        Invariant.Check(work.HasSentCommit);
-        await work.Transaction.YieldIfLongAsync(hasWaited: true);
+        Invariant.Check(request.HasSentCommit);
+        await request.Transaction.YieldIfLongAsync(hasWaited: true);
         if (result.IsConflict())
         {
-            (work.Commit, work.WasCommitRefused) = (null, true);
-            await FencedChanges.NoteRaisedAsync(work.Service.Store, work.Client.Fences ?? [], work.Token);
-            return work.Transaction.Conflict();
+            (request.Commit, request.WasCommitRefused) = (null, true);
+            await FencedChanges.NoteRaisedAsync(request.Gate.Store, request.Client.Fences ?? [], request.Token);
+            return request.Transaction.Conflict();
         }
 
         if (result.Status != StoreStatus.Ok)
         {
-            return Attempt.Of(work.ErrorOf(result));
+            return Attempt.Of(request.ErrorOf(result));
         }
 
-        work.Service.NoteCommitted(work.Plan.Slots);
-        work.Transaction.UsedPages?.NoteCommitted(work.Plan.Slots);
+        NoteCommitted(request);
         return Attempt.Done.Instance;
     }
 
-    private static async ValueTask<Attempt?> SendExpiredEventsFirstAsync(Work work)
+    private void NoteCommitted(Request request)
     {
-        await work.Transaction.Outbox.SendExpiredEventsAsync();
-        return await FollowPlanAsync(work, default);
+        var tombstones = request.Transaction.Tombstones;
+        request.Gate.NoteCommitted();
+        foreach (var slot in request.Plan.Slots)
+        {
+            if (slot.DroppedBy is { } tombstone)
+            {
+                tombstones.ReportDropped(slot, tombstone);
+            }
+            else if (slot.Change != ChangeKind.Check)
+            {
+                watches.NoteWritten(slot.Key);
+            }
+
+            tombstones.NoteCommitted(slot);
+        }
+
+        request.Transaction.UsedPages?.NoteCommitted(request.Plan.Slots);
     }
 
-    private static ValueTask<Attempt?> FollowPlanAsync(Work work, Preparations done)
+    private async ValueTask<Attempt?> SendExpiredEventsFirstAsync(Request request)
     {
-        Invariant.Check(!work.HasSentCommit);
-        var transaction = work.Transaction;
-        var facts = CommitFacts.Read(work, transaction.NowMs) with
+        await request.Transaction.Outbox.SendExpiredEventsAsync();
+        return await FollowPlanAsync(request, default);
+    }
+
+    private ValueTask<Attempt?> FollowPlanAsync(Request request, Preparations done)
+    {
+        Invariant.Check(!request.HasSentCommit);
+        var transaction = request.Transaction;
+        var facts = CommitFacts.Read(request, transaction.NowMs) with
         {
-            NeedsReceipts = work.NeedsReceipts,
-            WasCommitRefused = work.WasCommitRefused,
+            NeedsReceipts = request.NeedsReceipts,
+            WasCommitRefused = request.WasCommitRefused,
             Done = done,
         };
-        work.Plan = CommitPlan.For(transaction, facts);
-        return work.Plan.Step switch
+        request.Plan = CommitPlan.For(transaction, facts);
+        return request.Plan.Step switch
         {
             CommitStep.Finish => new(Attempt.Done.Instance),
             CommitStep.Repeat => new(transaction.Conflict()),
             CommitStep.CheckReads => CheckReadsAsync(transaction),
-            CommitStep.ConfirmCopies => ConfirmCopiesAsync(work, done),
-            CommitStep.SkipOrAddSlack => SettleSlackAsync(work, done, maySkip: true),
-            CommitStep.AddSlack => SettleSlackAsync(work, done, maySkip: false),
-            CommitStep.SavePages => SavePagesAsync(work, done),
+            CommitStep.ConfirmCopies => ConfirmCopiesAsync(request, done),
+            CommitStep.SkipOrAddSlack => SettleSlackAsync(request, done, maySkip: true),
+            CommitStep.AddSlack => SettleSlackAsync(request, done, maySkip: false),
+            CommitStep.SavePages => SavePagesAsync(request, done),
             CommitStep.RefuseAsTooOld => new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld))),
             CommitStep.RefuseReceipt => new(new Attempt.NoReceipt()),
             CommitStep.CommitAtOnce => Prepare(
-                work,
+                request,
                 new AtomicCommit(
-                    work,
-                    work.Plan,
-                    work.Plan.NeedsReceipts ? work.ListReceipts() : [],
+                    request,
+                    request.Plan,
+                    request.Plan.NeedsReceipts ? request.ListReceipts() : [],
                     transaction.OwnChanges,
                     transaction.UsedPages
                 )
             ),
-            CommitStep.CommitInSteps => Prepare(work, new StepwiseCommit(work, work.Plan)),
+            CommitStep.CommitInSteps => Prepare(request, new StepwiseCommit(request, request.Plan)),
         };
     }
 
     private static async ValueTask<Attempt?> CheckReadsAsync(Transaction transaction) =>
         await (transaction.LazyReads?.CheckAsync() ?? transaction.CheckReadsAsync());
 
-    private static async ValueTask<Attempt?> ConfirmCopiesAsync(Work work, Preparations done) =>
-        await work.Transaction.CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await FollowPlanAsync(work, done);
+    private async ValueTask<Attempt?> ConfirmCopiesAsync(Request request, Preparations done) =>
+        await request.Transaction.CheckReadsAsync() is Attempt.Conflict conflict
+            ? conflict
+            : await FollowPlanAsync(request, done);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private static async ValueTask<Attempt?> SettleSlackAsync(Work work, Preparations done, bool maySkip)
+    private async ValueTask<Attempt?> SettleSlackAsync(Request request, Preparations done, bool maySkip)
     {
-        SlackRenewals renewals = new(work.Transaction);
+        SlackRenewals renewals = new(request.Transaction, watches);
         if (maySkip && await renewals.TrySkipAsync())
         {
             return Attempt.Done.Instance;
         }
 
         await renewals.PlanAsync();
-        return await FollowPlanAsync(work, done | Preparations.Slack);
+        return await FollowPlanAsync(request, done | Preparations.Slack);
     }
 
-    private static async ValueTask<Attempt?> SavePagesAsync(Work work, Preparations done)
+    private async ValueTask<Attempt?> SavePagesAsync(Request request, Preparations done)
     {
-        await work.Transaction.Pages.SaveAsync(work.Plan.Slots);
-        return await FollowPlanAsync(work, done | Preparations.Pages);
+        await request.Transaction.Pages.SaveAsync(request.Plan.Slots);
+        return await FollowPlanAsync(request, done | Preparations.Pages);
     }
 
-    private static ValueTask<Attempt?> Prepare(Work work, Commit commit)
+    private ValueTask<Attempt?> Prepare(Request request, Commit commit)
     {
-        work.Commit = commit;
-        commit.UnsentRecords = new UserNotes(work.Transaction).ListRecords(work.Plan.Slots);
+        request.Commit = commit;
+        commit.UnsentRecords = ListRecords(request.Transaction, request.Plan.Slots);
         return default;
+    }
+
+    /// <summary>Returns a history record for each deleted key and flushed database; null for none.</summary>
+    private List<Change>? ListRecords(Transaction transaction, KeySlot[] slots)
+    {
+        var records = transaction.Flushes is { } flushes ? users.PutsOf(flushes) : null;
+        foreach (var slot in slots)
+        {
+            if (slot is { Deletes: true, Change: not ChangeKind.Put, Expired: { } expired })
+            {
+                // The delete removes the expired entry, which was its own record so far.
+                (records ??= []).Add(users.PutOf(slot.Key, KeyRecord.Of(expired)));
+            }
+            else if (slot.DeletedBy is { } deletion)
+            {
+                KeyRecord record = new(slot.IsRenamed ? RecordKind.Renamed : RecordKind.Deleted, transaction.NowMs)
+                {
+                    By = deletion.Origin,
+                    Keys = deletion.Keys,
+                };
+                (records ??= []).Add(users.PutOf(slot.Key, record));
+            }
+        }
+
+        return records;
     }
 }

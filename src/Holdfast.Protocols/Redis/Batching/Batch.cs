@@ -7,7 +7,6 @@ using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Requests;
-using Holdfast.Transactions.Running;
 
 namespace Holdfast.Protocols.Redis.Batching;
 
@@ -20,7 +19,7 @@ namespace Holdfast.Protocols.Redis.Batching;
 /// it. The price is that a read between two writes fails with them in an outage. And if a batch edits a logged-out key several
 /// times, all edits are dropped, but each reply looks as if the earlier edits had applied.
 /// </remarks>
-public sealed class Batch : Work
+public sealed class Batch : Request
 {
     /// <summary>A batch ends when its replies exceed the values that it has read by so much. They then leave before more are built.</summary>
     private const int MaxExtraReplyBytes = 256 * 1024;
@@ -35,7 +34,7 @@ public sealed class Batch : Work
     /// <param name="commands">A single one, or some that a <see cref="BatchPlan"/> has accepted.</param>
     /// <param name="isShared">True for the commands of several connections. Their replies do not use the transaction's memory.</param>
     public Batch(ArraySegment<PendingCommand> commands, Transaction transaction, WaitingClient client, bool isShared = false)
-        : base(transaction, client)
+        : base(commands[0].Server.Sessions.Gate, transaction, client)
     {
         var (first, deletes) = (commands[0], false);
         (_commands, CommandCount, ArrivedAt) = (commands, commands.Count, first.Arrival.Latest);
@@ -49,7 +48,7 @@ public sealed class Batch : Work
         }
 
         var writesNamedKeys = first.CountsAsWrite && !deletes && BatchPlan.KindOf(first) == BatchKind.Keys;
-        if (isShared || (writesNamedKeys && Service.Store.Supports(first.Key, Need.Conditions)))
+        if (isShared || (writesNamedKeys && Gate.Store.Supports(first.Key, Need.Conditions)))
         {
             Sharing = isShared ? Sharing.Shared : Sharing.Possible;
         }
@@ -70,7 +69,7 @@ public sealed class Batch : Work
     /// <summary>The batch that these commands of one connection begin with.</summary>
     public static Batch Next(ArraySegment<PendingCommand> commands, Transaction transaction)
     {
-        var count = BatchPlan.CountNext(transaction.Service, commands);
+        var count = BatchPlan.CountNext(commands[0].Server.Sessions, commands);
         return new(commands[..count], transaction, commands[0].Client.Waiting) { Behind = commands[count..] };
     }
 
@@ -88,11 +87,12 @@ public sealed class Batch : Work
             await Task.Yield();
         }
 
-        var result = await Runner.RunAsync(this);
-        if (result is RunResult.Contended(var keys))
+        var runner = _commands[0].Server.Sessions.Runner;
+        var result = await runner.RunAsync(this);
+        if (result is Attempt.Locked(var keys))
         {
             result = await shared.ShareAsync(this, keys);
-            result ??= _commands.Any(command => command.IsFinished) ? null : await Runner.RunAsync(this);
+            result ??= _commands.Any(command => command.IsFinished) ? null : await runner.RunAsync(this);
         }
 
         foreach (var command in _commands)
@@ -102,27 +102,27 @@ public sealed class Batch : Work
 
         switch (result)
         {
-            case RunResult.Done:
+            case Attempt.Done:
                 Finish();
                 break;
-            case RunResult.Failed failed:
+            case Attempt.Failed failed:
                 Recover(failed);
                 break;
-            case RunResult.Overtaken save:
+            case Attempt.Overtaken save:
                 Refuse(save);
                 break;
-            case RunResult.NoReceipt:
+            case Attempt.NoReceipt:
                 _commands[0].Client.Dialect.NoteReceiptRefused();
                 Fail(
                     _commands[0],
                     new(OperationException.StorageFailed(Outcome.Unavailable), IsInDoubt: false, IsPermanent: false)
                 );
                 break;
-            case RunResult.Split when Sharing != Sharing.Shared:
+            case Attempt.Split when Sharing != Sharing.Shared:
                 SplitAt(_commands.Count / 2);
                 break;
             default: // another batch has run the commands, or each client runs its own
-                Invariant.Check(result is null or RunResult.Split);
+                Invariant.Check(result is null or Attempt.Split);
                 break;
         }
 
@@ -134,7 +134,7 @@ public sealed class Batch : Work
     public override async ValueTask RunAsync()
     {
         (_replies, _replyBytes, _running) = (0, 0, null);
-        var readsAhead = _commands.Count > 1 && !Service.Limits.Buffers.IsNearlyFull;
+        var readsAhead = _commands.Count > 1 && !Transaction.Limits.Buffers.IsNearlyFull;
         foreach (var command in _commands)
         {
             // An earlier attempt of an EXEC may have selected another database, or planned a subscription.
@@ -174,7 +174,7 @@ public sealed class Batch : Work
         // The read may have hung in an outage. The commands of a client that has left meanwhile must not be committed.
         if (Sharing == Sharing.Shared && _commands.Any(command => command.Client.Waiting.HasGivenUp(command.Arrival.Latest)))
         {
-            throw new AttemptException(new Attempt.MustSplit());
+            throw new AttemptException(new Attempt.Split());
         }
     }
 
@@ -208,14 +208,14 @@ public sealed class Batch : Work
     }
 
     /// <summary>Fails a save together with the delete that prepares it. Alone, that delete could remove a newer session.</summary>
-    private void Refuse(RunResult.Overtaken save)
+    private void Refuse(Attempt.Overtaken save)
     {
         foreach (var command in _commands.Where(command => _commands.Count == 1 || BelongsToSave(command)))
         {
             command.Fail(Errors.Overtaken());
             command.Client.Inbox.DiscardPlan();
             command.Effect = new(command.Effect.Done);
-            Service.Tombstones.ReportRefused();
+            Transaction.Tombstones.ReportRefused();
         }
 
         bool BelongsToSave(PendingCommand command) =>
@@ -254,7 +254,7 @@ public sealed class Batch : Work
     }
 
     /// <summary>Fails the commands that are in doubt, or that would fail alone too. The others run again in smaller batches.</summary>
-    private void Recover(RunResult.Failed failed)
+    private void Recover(Attempt.Failed failed)
     {
         if (_commands.Count > 1 && failed.Error.Outcome == Outcome.OutOfSpace)
         {
@@ -302,11 +302,11 @@ public sealed class Batch : Work
         }
     }
 
-    private void Fail(PendingCommand command, RunResult.Failed failed)
+    private void Fail(PendingCommand command, Attempt.Failed failed)
     {
         if (failed.IsInDoubt)
         {
-            command.Client.Waiting.Past.NoteUseOfAny(Service.Time);
+            command.Client.Waiting.Past.NoteUseOfAny(Gate.Time);
         }
 
         command.Fail(failed.Error);

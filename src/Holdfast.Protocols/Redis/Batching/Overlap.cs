@@ -56,7 +56,7 @@ internal sealed class Overlap(Dispatcher dispatcher, List<List<PendingCommand>> 
             && !lane.Exists(command => command.Client.Dialect.TakesBack(command.Failure))
         )
         {
-            using var batch = Batch.Next(rest, new(dispatcher.Server.Sessions));
+            using var batch = Batch.Next(rest, dispatcher.Server.Sessions.CreateTransaction());
             await batch.ServeAsync(dispatcher.Shared);
             KeepResults(batch);
         }

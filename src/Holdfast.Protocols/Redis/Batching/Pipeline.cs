@@ -18,7 +18,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
 {
     private const int MaxCommands = 128;
 
-    private readonly Transaction _transaction = new(dispatcher.Server.Sessions);
+    private readonly Transaction _transaction = dispatcher.Server.Sessions.CreateTransaction();
     private PendingCommand[] _commands = new PendingCommand[1];
     private int _count;
     private int _answered;
@@ -152,7 +152,7 @@ internal sealed class Pipeline(Dispatcher dispatcher, Client client, IBufferWrit
         var error = client.Dialect.HasCancelled ? default : dispatcher.End(unanswered[0]);
 
         // An instance leaves the pool because another one serves, so the proxy should wait for that one.
-        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.HasLeftPool);
+        client.Dialect.HandBack(inDoubt, error, unanswered[0].IsPermanentFailure && !dispatcher.Server.Sessions.Gate.HasLeftPool);
         client.Connection.Close();
         DropUnanswered();
     }

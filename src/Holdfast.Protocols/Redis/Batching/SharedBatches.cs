@@ -20,9 +20,9 @@ public sealed class SharedBatches(SessionService sessions)
 
     /// <summary>Waits for the locks, together with others if it can. Afterwards some, all or none of the batch's commands are finished.</summary>
     /// <returns>As <see cref="Recovery.LockAsync"/>.</returns>
-    public async Task<RunResult?> ShareAsync(Batch batch, SessionKey[] keys)
+    public async Task<Attempt?> ShareAsync(Batch batch, SessionKey[] keys)
     {
-        var hot = keys.Length == 1 ? 0 : Array.FindIndex(keys, sessions.Locks.IsTaken);
+        var hot = keys.Length == 1 ? 0 : Array.FindIndex(keys, sessions.Gate.Locks.IsTaken);
         if (hot < 0 || Join(keys[hot], batch) is not { } group)
         {
             return await new Recovery(batch).LockAsync(keys);
@@ -68,7 +68,7 @@ public sealed class SharedBatches(SessionService sessions)
         }
 
         PendingCommand[] commands = [.. members.SelectMany(member => member.Commands)];
-        using Batch shared = new(commands, new(sessions), clients, isShared: true);
+        using Batch shared = new(commands, sessions.CreateTransaction(), clients, isShared: true);
         leader.PassLockTo(shared);
         await shared.ServeAsync(this);
         foreach (var member in members.Where(member => member.Commands[0].IsInDoubt && shared.IsStopped))

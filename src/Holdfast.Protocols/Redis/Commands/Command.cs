@@ -40,6 +40,9 @@ public sealed record Command(
     /// <summary>For a command that is <see cref="Traits.Unconditional"/> only with some arguments. It must not throw.</summary>
     public Func<Call, bool>? IsUnconditionalWith { get; init; }
 
+    /// <summary>Runs once, when a client's own command has taken effect. Unlike <see cref="RunAsync"/>, it may have a lasting effect.</summary>
+    public Action<Call, Reply>? OnSuccess { get; init; }
+
     /// <summary>The index of the destination key, which the command overwrites without a read.</summary>
     public int? ReplacedKey { get; init; }
 

@@ -60,7 +60,7 @@ internal static class DatabaseCommands
     }
 
     private static async ValueTask<Reply> CountAsync(Call call) =>
-        Reply.Integer(await call.Transaction.CountAsync(call.Client.Database));
+        Reply.Integer(await call.Server.Sessions.Listing.CountAsync(call.Transaction, call.Client.Database));
 
     private static async ValueTask<Reply> FlushAsync(Call call, IEnumerable<int> databases)
     {
@@ -72,7 +72,7 @@ internal static class DatabaseCommands
 
         foreach (var database in call.Server.Sessions.AllowsFlush is true ? [] : databases)
         {
-            if (await call.Transaction.HasLiveSessionAsync(database))
+            if (await call.Server.Sessions.LiveSessions.ExistAsync(call.Transaction, database))
             {
                 throw Errors.FlushOfSessions(database);
             }
@@ -80,7 +80,7 @@ internal static class DatabaseCommands
 
         foreach (var database in databases)
         {
-            await call.Transaction.FlushAsync(database);
+            await call.Server.Sessions.Listing.FlushAsync(call.Transaction, database);
         }
 
         return Reply.Ok;
@@ -115,7 +115,7 @@ internal static class DatabaseCommands
         List<ReadOnlyMemory<byte>> names
     )
     {
-        if (call.Server.Sessions.Listing is not { CanList: true })
+        if (call.Server.Sessions.Listing.Keys is not { CanList: true })
         {
             throw Errors.NotOffered(
                 "Holdfast stores no key names, so it cannot list them",
@@ -124,7 +124,8 @@ internal static class DatabaseCommands
         }
 
         var caller = call.Client.Login.TryFindCaller(out var found) ? found : throw Errors.NotLoggedIn();
-        var page = await call.Transaction.ListAsync(
+        var page = await call.Server.Sessions.Listing.ListAsync(
+            call.Transaction,
             call.Client.Database,
             cursor,
             (int)Math.Clamp(options.Count, SmallestPage, LargestPage)

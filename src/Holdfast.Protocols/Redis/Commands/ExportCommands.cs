@@ -34,10 +34,14 @@ internal static class ExportCommands
         var (cursor, database) = (Admit(call), call.Client.Database);
         if (call.Server.Sessions.Store.Capabilities.Listing is not { CanList: true })
         {
-            return Page(0, Reply.NullArray, Reply.Integer(await call.Transaction.CountAsync(database)));
+            return Page(
+                0,
+                Reply.NullArray,
+                Reply.Integer(await call.Server.Sessions.Listing.CountAsync(call.Transaction, database))
+            );
         }
 
-        var page = await call.Transaction.ListAsync(database, cursor, KeysPerPage);
+        var page = await call.Server.Sessions.Listing.ListAsync(call.Transaction, database, cursor, KeysPerPage);
         var names = page.Keys.Select(listed => Databases.NameOf(listed.Key));
         return Page(page.Cursor, Reply.Strings(names), Reply.Integer(page.Unlisted));
     }

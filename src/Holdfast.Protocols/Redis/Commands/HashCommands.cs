@@ -64,7 +64,7 @@ internal static class HashCommands
         new("HSETNX", 4, Keys.First, Operation.Write, async call =>
             Reply.Integer(await FindAsync(call) is null ? await SetAsync(call) : 0)
         ),
-        new("HDEL", -3, Keys.First, Operation.Write, DeleteAsync, Traits.NamedItems),
+        new("HDEL", -3, Keys.First, Operation.Write, DeleteAsync, Traits.NamedItems) { OnSuccess = LoginNotes.NoteRemoval },
         new("HINCRBY", 4, Keys.First, ReadAndWrite, AddAsync, Traits.NamedItems),
         new("HINCRBYFLOAT", 4, Keys.First, ReadAndWrite, AddFloatAsync),
     ];

@@ -175,13 +175,15 @@ internal static class ProxyCommands
         };
         if (name == ProxyProtocol.TrialName)
         {
-            return await sessions.CommitOnceAsync(raise); // always the same entry, so it needs no quota
+            return await sessions.Gate.CommitOnceAsync(raise); // always the same entry, so it needs no quota
         }
 
         var mayWrite = caller?.Rights.HasFlag(Rights.Write) is not false;
-        return mayWrite && await sessions.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
+        return mayWrite && await sessions.Gate.CommitOnceAsync(raise) is not Outcome.OutOfSpace and var outcome
             ? outcome
-            : await server.FenceQuota.StoreAsync(caller, () => sessions.CommitOnceAsync(raise with { MayUseDiskReserve = true }));
+            : await server.FenceQuota.StoreAsync(caller, () =>
+                sessions.Gate.CommitOnceAsync(raise with { MayUseDiskReserve = true })
+            );
     }
 
     /// <summary>The answer is final once that link's fence is raised. The name of the link is the credential for its replies.</summary>

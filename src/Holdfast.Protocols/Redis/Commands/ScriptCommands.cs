@@ -26,7 +26,10 @@ internal static class ScriptCommands
             Operation.None,
             call => EvaluateAsync(call, byDigest: false, isReadOnly: false),
             Traits.NotInScripts | Traits.RunsScript
-        ),
+        )
+        {
+            OnSuccess = LoginNotes.NoteScript,
+        },
         new(
             "EVAL_RO",
             -3,
@@ -42,7 +45,10 @@ internal static class ScriptCommands
             Operation.None,
             call => EvaluateAsync(call, byDigest: true, isReadOnly: false),
             Traits.NotInScripts | Traits.RunsScript
-        ),
+        )
+        {
+            OnSuccess = LoginNotes.NoteScript,
+        },
         new(
             "EVALSHA_RO",
             -3,

@@ -117,7 +117,7 @@ internal static class ServerInfo
     private static string[] Persistence(RedisServer server) =>
         [
             "loading:0",
-            Invariant($"rdb_changes_since_last_save:{server.Sessions.Commits}"),
+            Invariant($"rdb_changes_since_last_save:{server.Sessions.Gate.Commits}"),
             .. server.Backups is { } backups
                 ? Backups(backups, server.Sessions.Time.GetUtcNow())
                 : ["rdb_bgsave_in_progress:0", "rdb_last_bgsave_time_sec:-1", "rdb_current_bgsave_time_sec:-1", "rdb_saves:0"],

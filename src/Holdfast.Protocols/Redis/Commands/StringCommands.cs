@@ -18,7 +18,7 @@ internal static class StringCommands
         new("GETEX", -2, Keys.First, Operation.Read | Operation.Renew, GetExAsync, Overwrites)
         {
             OperationOf = arguments => arguments.Count == 2 ? Operation.Read : Operation.Read | Operation.Renew,
-            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, first: 2),
+            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, isSet: false),
         },
         new("GETDEL", 2, Keys.First, Operation.Read | Operation.Delete, GetDelAsync),
         new("GETRANGE", 4, Keys.First, Operation.Read, GetRangeAsync),
@@ -27,13 +27,10 @@ internal static class StringCommands
         new("MGET", -2, Keys.All, Operation.Read, MGetAsync),
         new("SET", -3, Keys.First, Operation.Write, SetAsync, Overwrites)
         {
-            OperationOf = OperationOfSet,
-            ReadsOf = ReadsOfSet,
-            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, first: 3),
-            IsIdempotentWith = arguments =>
-                !Enumerable
-                    .Range(3, arguments.Count - 3)
-                    .Any(index => arguments.Is(index, "NX"u8) || arguments.Is(index, "GET"u8)),
+            OperationOf = arguments => StringOptions.OfSet(arguments).Operation,
+            ReadsOf = arguments => StringOptions.OfSet(arguments).Reads,
+            IsIdempotentWith = arguments => StringOptions.OfSet(arguments).IsIdempotent,
+            IsUnconditionalWith = call => StringOptions.AreUnconditional(call, isSet: true),
         },
         new("SETNX", 3, Keys.First, Operation.Write, SetAllIfAbsentAsync, Traits.NeedsNoCondition) { Reads = Reads.Metadata },
         new("SETEX", 4, Keys.First, Operation.Write, call => SetEx(call, TimeUnit.Seconds), Overwrites) { Reads = Reads.Nothing },
@@ -107,28 +104,6 @@ internal static class StringCommands
         return Reply.Array(values);
     }
 
-    private static Operation OperationOfSet(Arguments arguments) =>
-        ReadsOfSet(arguments) == Reads.Values ? ReadAndWrite : Operation.Write;
-
-    private static Reads ReadsOfSet(Arguments arguments)
-    {
-        var reads = Reads.Nothing;
-        for (var index = 3; index < arguments.Count; index++)
-        {
-            if (arguments.Is(index, "GET"u8))
-            {
-                return Reads.Values;
-            }
-
-            reads =
-                arguments.Is(index, "NX"u8) || arguments.Is(index, "XX"u8) || arguments.Is(index, "KEEPTTL"u8)
-                    ? Reads.Metadata
-                    : reads;
-        }
-
-        return reads;
-    }
-
     private static ValueTask<Reply> SetAsync(Call call) => SetAsync(call, StringOptions.Parse(call, isSet: true));
 
     private static async ValueTask<Reply> SetAsync(Call call, StringOptions options)
@@ -138,7 +113,7 @@ internal static class StringCommands
         var old = options.ReturnsOld ? await call.StringAsync(key) : null;
         var exists = options.ReturnsOld
             ? old is not null
-            : (options.IfAbsent || options.IfPresent || options.KeepsEnd) && await call.Transaction.ExistsAsync(key);
+            : options.Reads == Reads.Metadata && await call.Transaction.ExistsAsync(key);
         var isWritten = exists ? !options.IfAbsent : !options.IfPresent;
         if (isWritten)
         {

@@ -3,9 +3,7 @@ using Holdfast.Move.Remote;
 using Holdfast.Pages;
 using Holdfast.Storage;
 using Holdfast.Telemetry;
-using Holdfast.Transactions;
 using Holdfast.Transactions.Requests;
-using Holdfast.Transactions.Running;
 using Holdfast.Values;
 using Holdfast.Values.Paging;
 
@@ -16,45 +14,76 @@ namespace Holdfast.Move.Out;
 /// fields. A second hand-over then undoes none.
 /// </summary>
 /// <remarks>A Redis that loses the hand-over loses all other edits.</remarks>
-/// <param name="store">The engine's own. That of the service leads to Redis.</param>
-internal sealed class EditReplay(SessionService service, IEntryStore store, SessionKey key, List<OldStep> edits)
-    : SingleRequest(service)
+/// <param name="store">The engine's own. That of the gate leads to Redis.</param>
+internal sealed class EditReplay(IEntryStore store, SessionKey key, List<OldStep> edits)
 {
-    /// <summary>The request that waits for the replay may hold the lock of the key itself. No key of a client begins with this byte.</summary>
-    private readonly SessionKey[] _lockName = [new((byte[])[0xFE, .. key.Utf8.Span])];
+    // The replay gives up when other instances have changed the collection so often, and for so long.
+    private const int MaxConflicts = 32;
+    private static readonly TimeSpan s_conflictTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <summary>The version of the root in the last attempt. If it is unchanged, a page that does not fit is damaged.</summary>
     private long? _version;
 
-    /// <summary>Redis has the edits already, so a failure of the store fails no request. The runner reports it.</summary>
+    /// <summary>Redis has the edits already, so a failure of the store fails no request. It is only logged and counted.</summary>
     public static async Task ReplayAsync(IEntryStore store, SessionKey key, RemoteEntry edited)
     {
         var logouts = edited.Edits.Where(edit => edit.Command is "HDEL" or "HSET" or "SREM" or "ZREM" or "LREM").ToList();
-        if (logouts.Count > 0)
+        if (logouts.Count == 0)
         {
-            using EditReplay replay = new(edited.Transaction.Service, store, key, logouts);
-            await new Recovery(replay).LockAsync(replay._lockName);
-            await replay.ServeAsync();
+            return;
+        }
+
+        // The request that waits for the replay may hold the lock of the key itself. No key of a client begins with this byte.
+        var gate = edited.Transaction.Gate;
+        using KeyLocks.Ticket ticket = new(gate.Locks, [new((byte[])[0xFE, .. key.Utf8.Span])]);
+        await ticket.WhenGrantedAsync();
+        try
+        {
+            gate.Failures.Judge(StoreOperation.Write, await new EditReplay(store, key, logouts).RunAsync(gate.Time), key);
+        }
+        catch (Exception bug)
+        {
+            gate.Failures.Faulted(StoreOperation.Write, bug, key.RequestId);
         }
     }
 
-    protected override async ValueTask RunCommandAsync()
+    private async Task<WriteResult> RunAsync(TimeProvider time)
+    {
+        var began = time.GetTimestamp();
+        for (var conflicts = 0; conflicts < MaxConflicts || time.GetElapsedTime(began) < s_conflictTimeout; conflicts++)
+        {
+            await Task.Yield(); // an answer comes on the store's writing thread
+            if (await TryAsync() is var result && !result.IsConflict())
+            {
+                return result;
+            }
+        }
+
+        return WriteResult.Unavailable("other writers keep changing the keys of a transaction");
+    }
+
+    private async Task<WriteResult> TryAsync()
     {
         var (calls, earlier) = (new PageCalls(store), _version);
         try
         {
-            if (await CommitAsync(calls) is { Status: not StoreStatus.Ok } result)
-            {
-                throw result.IsConflict() ? Conflict() : new(new Attempt.Refused(new(StoreOperation.Write, result, key)));
-            }
+            return await CommitAsync(calls);
         }
         catch (StoreFailedException) when (calls.HasMetStalePage)
         {
-            throw _version == earlier ? new DamagedValueException() : Conflict();
+            return _version == earlier
+                ? WriteResult.Damaged("a page of a collection is missing or outdated")
+                : WriteResult.Exists;
+        }
+        catch (StoreFailedException failure)
+        {
+            return failure.Result;
+        }
+        catch (DamagedValueException damage)
+        {
+            return WriteResult.Damaged(damage.Message);
         }
     }
-
-    private AttemptException Conflict() => new(new Attempt.Conflict(_lockName));
 
     private static ValueTask<int> ApplyAsync(EntryValue value, OldStep edit)
     {

@@ -134,7 +134,7 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
     /// <summary>Makes each change of an item a conflict. The other store hashes part by part, and only the commit hashes all at once.</summary>
     public async ValueTask<long> ReadDigestAsync()
     {
-        var most = Math.Max(MaxWatchedBytes, Transaction.Service.Limits.CommandValueBytes.Most);
+        var most = Math.Max(MaxWatchedBytes, Transaction.Limits.CommandValueBytes.Most);
         if (found.Bytes > most)
         {
             throw OperationException.Beyond(

@@ -109,7 +109,7 @@ public sealed class PrefixTests
         SessionKey key = new("sess:a"u8.ToArray());
         await other.WriteAsync(key, new([1]), new SessionTtl(60), Condition.Always);
 
-        await service.RenewServedAsync(key, (await service.ReadAsync(key, default)).Entry!.Value, new(7200));
+        await service.RenewServedAsync(key, (await service.ReadAsync(key)).Entry!.Value, new(7200));
         await service.WriteAsync(key, new([1]), new SessionTtl(60), Condition.Always);
 
         Assert.Equal(new("sess:", 2, 1, 1, 1, 1), Assert.Single(service.Prefixes.ReadRecent().Top));

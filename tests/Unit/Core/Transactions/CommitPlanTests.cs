@@ -61,7 +61,10 @@ public sealed class CommitPlanTests : IAsyncDisposable
         var plan = Plan(request);
 
         Assert.Equal((CommitStep.CommitAtOnce, s_key), (plan.Step, Assert.Single(plan.Slots).Key));
-        Assert.Equal([request.Service.Tombstones.KeyOf(s_key), Tombstones.KeyOfFlush(0)], plan.Guards.Select(guard => guard.Key));
+        Assert.Equal(
+            [request.Transaction.Tombstones.KeyOf(s_key), Tombstones.KeyOfFlush(0)],
+            plan.Guards.Select(guard => guard.Key)
+        );
         Assert.All(plan.Guards, guard => Assert.Null(guard.Leaves));
     }
 

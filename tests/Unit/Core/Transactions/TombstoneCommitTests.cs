@@ -245,7 +245,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
 
     private static async Task<bool> ExistsAsync(SessionService service)
     {
-        var (outcome, entry) = await service.ReadAsync(s_key, CancellationToken.None);
+        var (outcome, entry) = await service.ReadAsync(s_key);
         entry?.Value.Dispose();
         Assert.True(outcome is Outcome.Done or Outcome.Missing);
         return entry is not null;

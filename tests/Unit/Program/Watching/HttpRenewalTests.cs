@@ -30,7 +30,7 @@ public sealed class HttpRenewalTests
         for (var page = 1; page <= 4; page++)
         {
             time.Advance(TimeSpan.FromSeconds(10));
-            var entry = (await service.ReadAsync(key, default)).Entry!.Value;
+            var entry = (await service.ReadAsync(key)).Entry!.Value;
             if (renews)
             {
                 await service.RenewServedAsync(key, entry, new(7200));
