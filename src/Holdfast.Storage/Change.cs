@@ -106,7 +106,13 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <inheritdoc cref="Storage.Leeway" path="/summary"/>
     public Leeway Leeway { get; init; }
 
-    /// <summary>The <see cref="Entry.Slack"/> after a put or a renewal.</summary>
+    /// <inheritdoc cref="ExpiryTerms" path="/summary"/>
+    public ExpiryTerms Terms { get; init; }
+
+    /// <summary>True if the commit must reach the storage, even if the stored expiries already cover its renewals.</summary>
+    public bool NeedsCommit { get; init; }
+
+    /// <summary>The <see cref="Entry.Slack"/> after a put or a renewal. The store's <see cref="SlackKeeper"/> sets it.</summary>
     public SlackState Slack { get; init; }
 
     /// <summary>With <see cref="SlackState.Granted"/>, the TTL that gets slack.</summary>

@@ -31,4 +31,7 @@ public sealed record StoreState
 
     /// <summary>True if <see cref="ExpiredKeys"/> grows only when the databases are counted.</summary>
     public bool FindsExpiredByCounting { get; init; }
+
+    /// <inheritdoc cref="Storage.ReportedSlack" path="/summary"/>
+    public ReportedSlack ReportedSlack { get; init; } = new();
 }

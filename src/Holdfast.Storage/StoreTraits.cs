@@ -40,7 +40,4 @@ public sealed record StoreTraits
 
     /// <summary>True if the store takes a large collection without pages.</summary>
     public bool TakesLargeCollectionsWhole { get; init; }
-
-    /// <summary><c>sessions.renewal_slack</c>. It is off for a store that saves the writes of renewals by itself.</summary>
-    public RenewalSlack RenewalSlack { get; init; }
 }

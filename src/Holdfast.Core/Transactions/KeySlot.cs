@@ -88,7 +88,9 @@ public sealed class KeySlot
     /// <summary>The expiry after the commands so far; 0 for never.</summary>
     public long ExpiresAtMs { get; private set; }
 
-    public ExpiryTerms Terms { get; private set; }
+    public ExpiryTerms Terms { get; set; }
+
+    public ExpiryRole Role { get; set; }
 
     /// <summary>The command that has deleted its entry; null for none, and for a delete that needs no history.</summary>
     public Deletion? DeletedBy { get; private set; }
@@ -126,7 +128,7 @@ public sealed class KeySlot
     public TombstoneKind? DroppedBy { get; set; }
 
     /// <summary>The stored entry from which the key has its expiry, if that expiry may include slack.</summary>
-    public Entry? SlackOrigin => Terms.CopiedFrom ?? (Basis is { Slack: not SlackState.None } ? Basis : null);
+    public Entry? SlackOrigin => Terms.Copied?.From ?? (Basis is { Slack: not SlackState.None } ? Basis : null);
 
     /// <summary>Whether the key is logged out, and not written again.</summary>
     public bool IsLogout => Change != ChangeKind.Put && Order.Has(Intent.LogOut);
@@ -151,6 +153,18 @@ public sealed class KeySlot
     /// <summary>False for a key that was only expected. It is no part of the commit.</summary>
     public bool IsUsed => Change != ChangeKind.Check || Dependency != Dependency.None || StaysMissing || IsLogout;
 
+    /// <summary>A lock is created on a condition, and is extended by a script or MULTI that has looked at it. Both leave an intent.</summary>
+    private bool IsPlainWrite =>
+        Change == ChangeKind.Renew ? Order.Intent == Intent.None : Order.Intent == Intent.Save && Value is null or StringValue;
+
+    private Leeway Leeway =>
+        Role switch
+        {
+            ExpiryRole.Timer => Leeway.None,
+            ExpiryRole.CheckedByFramework => Leeway.InAllWrites,
+            ExpiryRole.Plain => Terms.IsAbsolute ? Leeway.None : Leeway.InRenewals,
+        };
+
     private Condition Condition =>
         Dependency switch
         {
@@ -168,7 +182,7 @@ public sealed class KeySlot
         (IsRead, IsBorrowed, Basis, Expired) = (false, false, null, null);
         (Dependency, Expected, IsStored) = (Dependency.None, Reads.Nothing, null);
         (Change, Value, _body, Paged, WrittenBytes) = (ChangeKind.Check, null, default, null, 0);
-        (ExpiresAtMs, Terms, Order, DroppedBy) = (0, default, KeyOrder.Untouched, null);
+        (ExpiresAtMs, Terms, Role, Order, DroppedBy) = (0, default, ExpiryRole.Plain, KeyOrder.Untouched, null);
         (DeletedBy, StaysMissing, IsRenamed) = (null, false, false);
         (IsShared, Session, _isRecognized, _isNoSession, FinalLogout) = (false, null, false, false, null);
     }
@@ -268,7 +282,7 @@ public sealed class KeySlot
     /// <param name="deletedBy">Null unless it is a delete.</param>
     public void Plan(ChangeKind kind, EntryValue? value, long expiresAtMs, Deletion? deletedBy = null)
     {
-        Terms = Terms with { HasNamedTtl = Terms.HasNamedTtl && expiresAtMs == ExpiresAtMs, AllowsSlack = false };
+        Terms = Terms with { HasNamedTtl = Terms.HasNamedTtl && expiresAtMs == ExpiresAtMs, MayBeLate = false };
         (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
         (Session, _isRecognized) = (null, false);
         WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
@@ -277,9 +291,6 @@ public sealed class KeySlot
     public void PlanBody(in ReadOnlySequence<byte> body) => _body = body;
 
     public void PlanPages(PagedPut pages) => Paged = pages;
-
-    /// <param name="addedMs">The slack that lengthens the expiry.</param>
-    public void PlanExpiry(ExpiryTerms terms, long addedMs = 0) => (Terms, ExpiresAtMs) = (terms, ExpiresAtMs + addedMs);
 
     /// <summary>Deletes a key that seems missing, on the condition that it still is.</summary>
     public void KeepMissing() => StaysMissing = true;
@@ -298,7 +309,9 @@ public sealed class KeySlot
     public void LeaveNoTombstone() => Order = Order with { Leaves = null };
 
     /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
-    public Change ToChange(bool hasConditions)
+    /// <param name="nowMs">The time of the transaction.</param>
+    /// <param name="areReadsCurrent">As <see cref="ExpiryTerms.AreReadsCurrent"/>.</param>
+    public Change ToChange(bool hasConditions, long nowMs, bool areReadsCurrent)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
         var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
@@ -313,9 +326,14 @@ public sealed class KeySlot
                 ? (ushort)logout.Ttl.TotalSeconds
                 : default,
             IsOfRename = Change == ChangeKind.Put ? Order.Has(Intent.MoveTo) : Change == ChangeKind.Delete && IsRenamed,
-            Leeway = Terms.Leeway,
-            Slack = Terms.Slack,
-            GrantedTtlSeconds = Terms.GrantedTtlSeconds,
+            Leeway = Leeway,
+            Terms = Terms with
+            {
+                AtMs = nowMs,
+                MayBeLate = Terms.MayBeLate && ExpiresAtMs > 0 && IsPlainWrite,
+                IsRead = IsRead,
+                AreReadsCurrent = areReadsCurrent,
+            },
             Basis = Basis ?? default,
             EntryKind = Paged?.Kind ?? Value?.Kind ?? default,
             Edited = edited,

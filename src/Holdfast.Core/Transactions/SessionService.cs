@@ -93,8 +93,6 @@ public sealed class SessionService
 
     public StorageWaits Waits { get; }
 
-    public ReportedSlack ReportedSlack { get; } = new();
-
     /// <summary>The client of all HTTP requests.</summary>
     public WaitingClient ClientWithoutWait { get; }
 
@@ -149,5 +147,5 @@ public sealed class SessionService
         : RightsFor(operation) & ~caller.Rights;
 
     /// <summary>A connection uses one transaction for all its requests.</summary>
-    public Transaction CreateTransaction() => new(Store, Limits, Recognizer, Tombstones, _pages, Broker, ReportedSlack);
+    public Transaction CreateTransaction() => new(Store, Limits, Recognizer, Tombstones, _pages, Broker);
 }

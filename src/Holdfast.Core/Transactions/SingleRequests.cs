@@ -51,7 +51,7 @@ public static class SingleRequests
             }
 
             var nowMs = service.Store.NowMs;
-            return SessionTtl.Until(service.ReportedSlack.Report(served, nowMs), nowMs).Seconds;
+            return SessionTtl.Until(service.Store.State.ReportedSlack.Report(served, nowMs), nowMs).Seconds;
         }
 
         /// <summary>Renews an entry that is being served, unless it was replaced since. A failure must not cost the client its value.</summary>

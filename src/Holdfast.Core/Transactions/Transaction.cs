@@ -28,8 +28,7 @@ public sealed partial class Transaction(
     SessionRecognizer recognizer,
     Tombstones tombstones,
     PagedCollections pages,
-    Broker broker,
-    ReportedSlack reportedSlack
+    Broker broker
 ) : IMemoryMeter
 {
     /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
@@ -61,8 +60,6 @@ public sealed partial class Transaction(
     public PagePolicy PagePolicy => pages.Policy;
 
     public Broker Broker => broker;
-
-    public ReportedSlack ReportedSlack => reportedSlack;
 
     public StoreGate Gate => _request.Gate;
 
@@ -183,7 +180,7 @@ public sealed partial class Transaction(
 
         // A store that edits in place takes an unchanged expiry for one to keep.
         slot.DependOn(slot.IsInPlace && expiresAtMs != slot.Basis?.EndsAtMs ? Dependency.Value : Dependency.Expiry);
-        slot.PlanExpiry(slot.Terms with { IsAbsolute = isAbsolute });
+        slot.Terms = slot.Terms with { IsAbsolute = isAbsolute };
         _effect.Done |= Operation.Renew;
         var kind = slot.Change == ChangeKind.Put ? ChangeKind.Put : ChangeKind.Renew;
         Change(slot, kind, slot.Value, expiresAtMs, isOptional ? Changes.OptionalRenewals : Changes.Writes);
@@ -194,27 +191,25 @@ public sealed partial class Transaction(
     }
 
     /// <summary>Call this after a put or a renewal whose client has named a TTL, and not a time.</summary>
-    /// <param name="allowsSlack">False if <c>sessions.renewal_slack</c> does not apply to the command.</param>
-    public void NoteTtl(SessionKey key, bool allowsSlack = true)
+    /// <param name="mayBeLate">False if the key must expire exactly after that TTL, as a lock must.</param>
+    public void NoteTtl(SessionKey key, bool mayBeLate = true)
     {
         var slot = SlotOf(key);
-        allowsSlack &= slot.Terms.Role != ExpiryRole.Timer && store.Traits.RenewalSlack.IsOn;
-        slot.PlanExpiry(slot.Terms with { HasNamedTtl = true, AllowsSlack = allowsSlack });
+        slot.Terms = slot.Terms with { HasNamedTtl = true, MayBeLate = mayBeLate && slot.Role != ExpiryRole.Timer };
     }
 
-    /// <summary>Call this after a plain renewal to a time that the client has named. It gets slack only if its framework checks the age.</summary>
+    /// <summary>Call this after a plain renewal to a time that the client has named. It may be late only if its framework checks the age.</summary>
     public void NoteTime(SessionKey key)
     {
         var slot = SlotOf(key);
-        var allowsSlack = slot.Terms.Role == ExpiryRole.CheckedByFramework && store.Traits.RenewalSlack.IsOn;
-        slot.PlanExpiry(slot.Terms with { AllowsSlack = allowsSlack });
+        slot.Terms = slot.Terms with { MayBeLate = slot.Role == ExpiryRole.CheckedByFramework };
     }
 
     /// <summary>Call this after a put that gives a key the expiry of another key, which was read.</summary>
     public void NoteExpiryCopied(SessionKey from, SessionKey to)
     {
         var slot = SlotOf(to);
-        slot.PlanExpiry(slot.Terms with { CopiedFrom = SlotOf(from).SlackOrigin });
+        slot.Terms = slot.Terms with { Copied = SlotOf(from).SlackOrigin is { } origin ? new(origin) : null };
     }
 
     /// <summary>Renews an entry that the caller has read, and keeps. Only a new value is a conflict. It counts as no further request.</summary>
@@ -225,7 +220,7 @@ public sealed partial class Transaction(
         slot.DependOn(Dependency.Value);
         _effect.Done |= Operation.Renew;
         Change(slot, ChangeKind.Renew, value: null, expiresAtMs, Changes.OptionalRenewals);
-        slot.PlanExpiry(new() { HasNamedTtl = true, AllowsSlack = store.Traits.RenewalSlack.IsOn });
+        (slot.Terms, slot.Role) = (new() { HasNamedTtl = true, MayBeLate = true }, ExpiryRole.Plain);
     }
 
     /// <summary>The keys that the commit changes or depends on.</summary>
@@ -377,11 +372,7 @@ public sealed partial class Transaction(
         }
 
         _writtenBytes += slot.WrittenBytes;
-        if (RoleOf(slot) is var role && role != slot.Terms.Role)
-        {
-            slot.PlanExpiry(slot.Terms with { Role = role });
-        }
-
+        slot.Role = RoleOf(slot);
         Require(IsOver(expiresAtMs) ? Changes.Deletes : level);
         Cover();
     }

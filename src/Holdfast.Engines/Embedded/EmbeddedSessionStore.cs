@@ -26,6 +26,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
     private readonly CommitBatch _batch;
+    private readonly SlackKeeper _slack;
     private readonly CommitThread _commitThread;
     private readonly JournalSyncer? _syncer;
     private readonly SpaceReclaimer _reclaimer;
@@ -90,6 +91,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
             ExpiredEntries = _expired,
             FreeSpace = Room,
         };
+        _slack = new(this, slack: default, WriteAsync);
         _batch = new(_current, recent, cache, renewals, ids)
         {
             LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
@@ -170,7 +172,10 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         _snapshots.ReadAsync(keys, wantsValue, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        _slack.CommitAsync(changes, cancellationToken);
+
+    private ValueTask<WriteResult> WriteAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
         foreach (ref readonly Change change in changes.Span)
         {

@@ -40,6 +40,7 @@ internal sealed partial class PostgresSessionStore : IEntryStore, ISealedImport,
     private readonly RecentEntries _recent = new();
     private readonly Task _background;
     private readonly LockWaits _lockWaits;
+    private readonly SlackKeeper _slack;
 
     /// <summary>Begins to connect. Calls wait for a primary within their time.</summary>
     /// <param name="options">The configuration of the store.</param>
@@ -105,6 +106,7 @@ internal sealed partial class PostgresSessionStore : IEntryStore, ISealedImport,
             Replicas = _standbys,
             ExpiredEntries = _ids is null ? null : new ExpiredEntries(this, _chores, _ids, removals, Sweeper, metrics),
         };
+        _slack = new(this, new((long)options.RenewalSlack.TotalMilliseconds), WriteAsync);
         _lockWaits = new LockWaits(SendAsync, Hosts, time);
         _writeHealth = new WriteHealth(Hosts);
         _links =
@@ -156,7 +158,6 @@ internal sealed partial class PostgresSessionStore : IEntryStore, ISealedImport,
             // A commit is visible without its standby after a cancelled wait, and after a restart of the primary.
             MayReadUnconfirmed = true,
             KeepsExpired = true,
-            RenewalSlack = new((long)_options.RenewalSlack.TotalMilliseconds),
         };
 
     public Capabilities Capabilities { get; }
@@ -200,7 +201,10 @@ internal sealed partial class PostgresSessionStore : IEntryStore, ISealedImport,
         );
 
     /// <inheritdoc/>
-    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
+    public ValueTask<WriteResult> CommitAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken) =>
+        _slack.CommitAsync(changes, cancellationToken);
+
+    private ValueTask<WriteResult> WriteAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
         RowChange[] rows = new RowChange[changes.Length];
         (long nowMs, bool isChosen, bool mustWait) = (NowMs, _secrets.Choosing.IsCompleted, false);

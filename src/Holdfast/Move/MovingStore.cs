@@ -43,7 +43,6 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
         {
             { Replicas: not null } => TraitsWhileForwarding,
             { Kind: RouteKind.OwnStore } => store.Traits,
-            null => TraitsBeforeRoute,
             _ => TraitsDuringMove,
         };
 
@@ -67,11 +66,7 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
             PageOwners = store.Capabilities.PageOwners,
         };
 
-    private StoreTraits TraitsDuringMove =>
-        field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true, RenewalSlack = default };
-
-    /// <summary>Usually no move follows. A save must then have looked whether its key has had slack, or the key could get it twice.</summary>
-    private StoreTraits TraitsBeforeRoute => field ??= TraitsDuringMove with { RenewalSlack = store.Traits.RenewalSlack };
+    private StoreTraits TraitsDuringMove => field ??= store.Traits with { KeepsExpired = false, HasOtherWriters = true };
 
     private StoreTraits TraitsWhileForwarding =>
         field ??= TraitsDuringMove with { TakesLargeCollectionsWhole = store.Capabilities.PageOwners is not null };
@@ -82,7 +77,13 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
     public static ValueTask<WriteResult> CommitAsync(IRoute route, Change[] changes, CancellationToken cancellationToken) =>
         route.Kind != RouteKind.Forwarding && RemoteCommit.NeedsOtherStore(changes)
             ? new(WriteResult.Exists)
-            : route.CommitAsync(changes, cancellationToken);
+            : route.CommitAsync(
+                route is { Kind: RouteKind.OwnStore, Replicas: null } ? changes : Array.ConvertAll(changes, WithExactExpiry),
+                cancellationToken
+            );
+
+    /// <summary>While another store has a part of the sessions, no renewal gets slack.</summary>
+    private static Change WithExactExpiry(Change change) => change with { Terms = change.Terms with { MayBeLate = false } };
 
     public Entry? Recall(SessionKey key) => _route is DirectRoute ? store.Recall(key) : null;
 

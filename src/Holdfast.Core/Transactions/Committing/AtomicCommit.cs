@@ -18,6 +18,8 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
     /// <inheritdoc cref="Change.CallerWaits"/>
     private readonly bool _runnerWaits = plan.Changes > Changes.OptionalRenewals;
 
+    private readonly bool _needsCommit = plan.NeedsCommit;
+
     private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
 
     private bool LeavesTombstones => Array.Exists(Guards, static guard => guard.Leaves is not null);
@@ -128,7 +130,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
         if (changes.Length > 0)
         {
-            changes[0] = changes[0] with { CallerWaits = _runnerWaits };
+            changes[0] = changes[0] with { CallerWaits = _runnerWaits, NeedsCommit = _needsCommit };
         }
 
         return changes;

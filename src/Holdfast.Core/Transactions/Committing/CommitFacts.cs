@@ -3,15 +3,6 @@ using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Committing;
 
-/// <summary>The steps before a commit that an attempt takes only once.</summary>
-[Flags]
-public enum Preparations : byte
-{
-    None = 0,
-    Slack = 1,
-    Pages = 2,
-}
-
 /// <summary>What a <see cref="CommitPlan"/> depends on, besides the transaction and the settings. All of it is from one moment.</summary>
 public readonly record struct CommitFacts(Clocks Clocks)
 {
@@ -38,7 +29,8 @@ public readonly record struct CommitFacts(Clocks Clocks)
     /// <summary>Whether the store has reported a conflict for the commit of an earlier attempt.</summary>
     public bool WasCommitRefused { get; init; }
 
-    public Preparations Done { get; init; }
+    /// <summary>Whether the attempt has encoded the pages of its large collections. It does that only once.</summary>
+    public bool HasSavedPages { get; init; }
 
     /// <param name="beganAtMs">When the attempt began, by the store's clock; null if the caller does not need <see cref="HasReadStandby"/>.</param>
     public static CommitFacts Read(Request request, long? beganAtMs = null) =>

@@ -10,6 +10,9 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
     /// <summary>True if the commit only keeps a proxy from sending the messages twice. Its receipt must not say that they have left.</summary>
     public bool OnlyPublishes { get; private init; }
 
+    /// <inheritdoc cref="Storage.Change.NeedsCommit"/>
+    public bool NeedsCommit { get; private init; }
+
     /// <summary>Whether the commit stores a receipt for each proxy.</summary>
     public bool NeedsReceipts { get; private init; }
 
@@ -35,16 +38,10 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
         var needsPrimary = transaction.HasReadToWrite && facts.HasReadStandby;
         var changes = needsPrimary ? AtLeastDeletes(transaction.Changes) : transaction.Changes;
         var hasPublished = transaction.UsedOutbox is { HasPublished: true };
-        if (changes != Changes.None && (facts.Done & Preparations.Slack) == 0 && SlackRenewals.Concern(transaction))
-        {
-            var maySkip = !needsPrimary && !hasPublished && transaction.Flushes is null;
-            return new(maySkip ? CommitStep.SkipOrAddSlack : CommitStep.AddSlack, changes);
-        }
-
         var mustSucceed = changes > Changes.OptionalRenewals;
         if (!mustSucceed && hasPublished && facts.NeedsReceipts)
         {
-            return ForCommit(transaction, facts, Changes.Deletes) with { OnlyPublishes = true };
+            return ForCommit(transaction, facts, Changes.Deletes) with { OnlyPublishes = true, NeedsCommit = true };
         }
 
         if (!mustSucceed && transaction.HasUncheckedReads)
@@ -53,7 +50,10 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
         }
 
         return changes != Changes.None
-            ? ForCommit(transaction, facts, changes)
+            ? ForCommit(transaction, facts, changes) with
+            {
+                NeedsCommit = needsPrimary || hasPublished,
+            }
             : new(transaction.Moments <= 1 ? CommitStep.Finish : CommitStep.CheckReads, changes);
     }
 
@@ -66,7 +66,7 @@ public readonly record struct CommitPlan(CommitStep Step, Changes Changes)
         }
 
         CommitNeeds.Check(transaction.Store, slots, transaction.Relaxation);
-        if ((facts.Done & Preparations.Pages) == 0 && TransactionPages.MustSave(slots, transaction.PagePolicy))
+        if (!facts.HasSavedPages && TransactionPages.MustSave(slots, transaction.PagePolicy))
         {
             return new(CommitStep.SavePages, changes) { Slots = slots };
         }

@@ -15,12 +15,6 @@ public enum CommitStep : byte
     /// <summary>The commands have seen copies in memory, and no commit will check them. Read them, and plan again.</summary>
     ConfirmCopies,
 
-    /// <summary>Finish if the stored expiries already cover the renewals. Otherwise go on as for <see cref="AddSlack"/>.</summary>
-    SkipOrAddSlack,
-
-    /// <summary>Give each written key its slack, and plan again.</summary>
-    AddSlack,
-
     /// <summary>Encode the pages of large collections, and plan again.</summary>
     SavePages,
 

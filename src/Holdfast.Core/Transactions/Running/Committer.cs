@@ -16,9 +16,7 @@ public sealed class Committer(Watches watches, IUserObserver users)
 
     /// <summary>Returns null if the attempt needs a commit. That is then ready in <see cref="Request.Commit"/>.</summary>
     public ValueTask<Attempt?> EndAsync(Request request) =>
-        request.Transaction.Broker.Events.Classes.SendsExpired
-            ? SendExpiredEventsFirstAsync(request)
-            : FollowPlanAsync(request, default);
+        request.Transaction.Broker.Events.Classes.SendsExpired ? SendExpiredEventsFirstAsync(request) : FollowPlanAsync(request);
 
     /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -66,10 +64,10 @@ public sealed class Committer(Watches watches, IUserObserver users)
     private async ValueTask<Attempt?> SendExpiredEventsFirstAsync(Request request)
     {
         await request.Transaction.Outbox.SendExpiredEventsAsync();
-        return await FollowPlanAsync(request, default);
+        return await FollowPlanAsync(request);
     }
 
-    private ValueTask<Attempt?> FollowPlanAsync(Request request, Preparations done)
+    private ValueTask<Attempt?> FollowPlanAsync(Request request, bool hasSavedPages = false)
     {
         Invariant.Check(!request.HasSentCommit);
         var transaction = request.Transaction;
@@ -77,7 +75,7 @@ public sealed class Committer(Watches watches, IUserObserver users)
         {
             NeedsReceipts = request.NeedsReceipts,
             WasCommitRefused = request.WasCommitRefused,
-            Done = done,
+            HasSavedPages = hasSavedPages,
         };
         request.Plan = CommitPlan.For(transaction, facts);
         return request.Plan.Step switch
@@ -85,10 +83,8 @@ public sealed class Committer(Watches watches, IUserObserver users)
             CommitStep.Finish => new(Attempt.Done.Instance),
             CommitStep.Repeat => new(transaction.Conflict()),
             CommitStep.CheckReads => CheckReadsAsync(transaction),
-            CommitStep.ConfirmCopies => ConfirmCopiesAsync(request, done),
-            CommitStep.SkipOrAddSlack => SettleSlackAsync(request, done, maySkip: true),
-            CommitStep.AddSlack => SettleSlackAsync(request, done, maySkip: false),
-            CommitStep.SavePages => SavePagesAsync(request, done),
+            CommitStep.ConfirmCopies => ConfirmCopiesAsync(request),
+            CommitStep.SavePages => SavePagesAsync(request),
             CommitStep.RefuseAsTooOld => new(new Attempt.Refused(new(StoreOperation.Write, s_tooOld))),
             CommitStep.RefuseReceipt => new(new Attempt.NoReceipt()),
             CommitStep.CommitAtOnce => Prepare(
@@ -108,28 +104,13 @@ public sealed class Committer(Watches watches, IUserObserver users)
     private static async ValueTask<Attempt?> CheckReadsAsync(Transaction transaction) =>
         await (transaction.LazyReads?.CheckAsync() ?? transaction.CheckReadsAsync());
 
-    private async ValueTask<Attempt?> ConfirmCopiesAsync(Request request, Preparations done) =>
-        await request.Transaction.CheckReadsAsync() is Attempt.Conflict conflict
-            ? conflict
-            : await FollowPlanAsync(request, done);
+    private async ValueTask<Attempt?> ConfirmCopiesAsync(Request request) =>
+        await request.Transaction.CheckReadsAsync() is Attempt.Conflict conflict ? conflict : await FollowPlanAsync(request);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Attempt?> SettleSlackAsync(Request request, Preparations done, bool maySkip)
-    {
-        SlackRenewals renewals = new(request.Transaction, watches);
-        if (maySkip && await renewals.TrySkipAsync())
-        {
-            return Attempt.Done.Instance;
-        }
-
-        await renewals.PlanAsync();
-        return await FollowPlanAsync(request, done | Preparations.Slack);
-    }
-
-    private async ValueTask<Attempt?> SavePagesAsync(Request request, Preparations done)
+    private async ValueTask<Attempt?> SavePagesAsync(Request request)
     {
         await request.Transaction.Pages.SaveAsync(request.Plan.Slots);
-        return await FollowPlanAsync(request, done | Preparations.Pages);
+        return await FollowPlanAsync(request, hasSavedPages: true);
     }
 
     private ValueTask<Attempt?> Prepare(Request request, Commit commit)

@@ -71,7 +71,7 @@ internal static class LifeCommands
         transaction.Renew(call.Key, end, isAbsolute: !unit.IsFromNow);
         if (unit.IsFromNow)
         {
-            transaction.NoteTtl(call.Key, allowsSlack: options is null && !call.IsInScript);
+            transaction.NoteTtl(call.Key, mayBeLate: options is null && !call.IsInScript);
         }
         else if (options is null && !call.IsInScript)
         {

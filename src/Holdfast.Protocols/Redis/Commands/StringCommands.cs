@@ -138,14 +138,14 @@ internal static class StringCommands
     {
         if (options.Unit is { IsFromNow: true })
         {
-            call.Transaction.NoteTtl(call.Key, allowsSlack: !call.IsInScript);
+            call.Transaction.NoteTtl(call.Key, mayBeLate: !call.IsInScript);
         }
     }
 
     private static Reply SetEx(Call call, TimeUnit unit)
     {
         call.Transaction.Put(call.Key, call.Arguments[3], Lives.EndAt(call, 2, unit, mustBePositive: true), Intent.Save);
-        call.Transaction.NoteTtl(call.Key, allowsSlack: !call.IsInScript);
+        call.Transaction.NoteTtl(call.Key, mayBeLate: !call.IsInScript);
         return Reply.Ok;
     }
 

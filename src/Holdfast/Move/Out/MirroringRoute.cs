@@ -46,7 +46,8 @@ internal sealed class MirroringRoute(
                 && Array.Exists(changes, change => change.IsReceipt || PutsLargeCollection(change))
             );
         var isAtomic = checksFence && store.Supports(Need.MultiKeyCommits);
-        var result = await store.CommitAsync(checksFence ? [.. changes, record.IsUnfenced] : changes, cancellationToken);
+        var fence = record.IsUnfenced with { NeedsCommit = record.MayBeFenced };
+        var result = await store.CommitAsync(checksFence ? [.. changes, fence] : changes, cancellationToken);
         return await FinishAsync(result, cancellationToken);
 
         async ValueTask<WriteResult> FinishAsync(WriteResult first, CancellationToken token)

@@ -7,6 +7,7 @@ using Holdfast.Telemetry.Prefixes;
 using Holdfast.Tests.Health;
 using Holdfast.Tests.Redis;
 using Holdfast.Tests.Watching;
+using Holdfast.Transactions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 

@@ -3,6 +3,7 @@ using Holdfast.Engines.Embedded.Tests;
 using Holdfast.Storage;
 using Holdfast.Tests.Frameworks;
 using Holdfast.Tests.Health;
+using Holdfast.Transactions;
 using Holdfast.Watching;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

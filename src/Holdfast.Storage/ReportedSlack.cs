@@ -1,6 +1,4 @@
-using Holdfast.Storage;
-
-namespace Holdfast.Transactions;
+namespace Holdfast.Storage;
 
 /// <summary>Gives clients the expiries of keys with slack, and remembers until when they can write one back. Thread-safe.</summary>
 /// <remarks>
