@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Holdfast.Storage;
 
 /// <summary>What a <see cref="Change"/> does.</summary>
-public enum ChangeKind
+public enum ChangeKind : byte
 {
     /// <summary>Nothing. Only its condition counts.</summary>
     Check,
@@ -22,7 +22,7 @@ public enum ChangeKind
 }
 
 /// <summary>What a <see cref="Change"/> demands of its key.</summary>
-public enum Condition
+public enum Condition : byte
 {
     /// <summary>Nothing.</summary>
     Always,

@@ -42,8 +42,12 @@ public sealed class SlackKeeper(
         var maySkip =
             slack.IsOn && HoldsForAll((change, entry) => NeedsNoWrite(change, entry) || (entry is null && MayRenew(change)));
         var mustRead =
-            (maySkip && Array.Exists(changes, change => IsOfClient(change) && (IsPut(change) || !change.Terms.AreReadsCurrent)))
-            || !HoldsForAll(IsKnownWellEnough);
+            (
+                maySkip
+                && Array.Exists(changes, change =>
+                    IsOfClient(change) && (IsPut(change) || change.Terms.Sight != KeySight.Current)
+                )
+            ) || !HoldsForAll(IsKnownWellEnough);
         var read = mustRead ? await ReadAsync(changes, stored, cancellationToken) : WriteResult.Ok;
         if (read.IsOutage())
         {
@@ -85,7 +89,7 @@ public sealed class SlackKeeper(
         return read.Result;
     }
 
-    private static bool IsOfClient(in Change change) => change.Terms.AtMs != 0;
+    private static bool IsOfClient(in Change change) => change.Terms.Sight != KeySight.None;
 
     private static bool IsPut(in Change change) => change.Kind == ChangeKind.Put;
 
@@ -96,7 +100,8 @@ public sealed class SlackKeeper(
 
     private static Entry? BasisOf(in Change change) => change.Basis.Value is null ? null : change.Basis;
 
-    private static long? TtlMsOf(in Change change) => change.Terms.HasNamedTtl ? change.EndsAtMs - change.Terms.AtMs : null;
+    private static long? TtlMsOf(in Change change) =>
+        change.Terms.NamedTtlSeconds is > 0 and var seconds ? seconds * 1000L : null;
 
     /// <summary>Such a framework computes the time from its own clock, so the time gets slack although it repeats no TTL exactly.</summary>
     private static bool NamesCheckedTime(in Change change) => change is { Leeway: Leeway.InAllWrites, Terms.IsAbsolute: true };
@@ -109,7 +114,7 @@ public sealed class SlackKeeper(
 
     /// <summary>Whether a write without a read may replace an entry whose slack a client has seen.</summary>
     private bool IsBlind(in Change change) =>
-        !change.Terms.IsRead && (slack.IsOn || store.State.ReportedSlack.MayBeWrittenBack(change.Terms.AtMs));
+        change.Terms.Sight == KeySight.Unread && (slack.IsOn || store.State.ReportedSlack.MayBeWrittenBack(store.NowMs));
 
     private bool MayRenew(in Change change) => slack.IsOn && IsWriteOfClient(change) && change.Terms.MayBeLate;
 
@@ -152,13 +157,16 @@ public sealed class SlackKeeper(
         && MayRenew(change)
         && (NamesCheckedTime(change) || (stored.Slack != SlackState.Barred && SlackRule.RepeatsTtl(stored, TtlMsOf(change))))
         && (!IsPut(change) || HasBytes(stored, change.Value))
-            ? Math.Min(slack.GrantFor(change.EndsAtMs - change.Terms.AtMs), long.MaxValue - change.EndsAtMs)
+            ? Math.Min(slack.GrantFor(TtlMsOf(change) ?? change.EndsAtMs - store.NowMs), long.MaxValue - change.EndsAtMs)
             : 0;
 
     private Change WithSlack(Change change, Entry? stored)
     {
         var terms = change.Terms;
-        if (!IsWriteOfClient(change) || (terms.Copied?.From ?? (terms.IsRead ? BasisOf(change) : stored)) is not { } earlier)
+        if (
+            !IsWriteOfClient(change)
+            || (terms.Copied?.From ?? (terms.Sight == KeySight.Unread ? stored : BasisOf(change))) is not { } earlier
+        )
         {
             return change;
         }
@@ -166,9 +174,9 @@ public sealed class SlackKeeper(
         var (ttlMs, ttlSeconds) = (TtlMsOf(change), earlier.TtlSeconds);
         var state = SlackRule.StateAfter(earlier, ttlMs, keepsExpiry: IsPut(change) && change.EndsAtMs == earlier.EndsAtMs);
         var grantMs = terms.Copied is null ? GrantMsFor(change, stored) : 0;
-        if (grantMs > 0 && NamesCheckedTime(change) && !SlackRule.MayWriteBack(earlier, change.EndsAtMs, terms.AtMs, grantMs))
+        if (grantMs > 0 && NamesCheckedTime(change) && !SlackRule.MayWriteBack(earlier, change.EndsAtMs, store.NowMs, grantMs))
         {
-            ttlSeconds = SessionTtl.Until(change.EndsAtMs, terms.AtMs).Seconds;
+            ttlSeconds = SessionTtl.Until(change.EndsAtMs, store.NowMs).Seconds;
         }
         else if (state == SlackState.Barred || !SlackRule.RepeatsTtl(earlier, ttlMs))
         {

@@ -90,6 +90,9 @@ public sealed class KeySlot
 
     public ExpiryTerms Terms { get; set; }
 
+    /// <summary>True if a command of this transaction has named the present expiry as a TTL.</summary>
+    public bool HasNamedTtl { get; set; }
+
     public ExpiryRole Role { get; set; }
 
     /// <summary>The command that has deleted its entry; null for none, and for a delete that needs no history.</summary>
@@ -183,7 +186,7 @@ public sealed class KeySlot
         (Dependency, Expected, IsStored) = (Dependency.None, Reads.Nothing, null);
         (Change, Value, _body, Paged, WrittenBytes) = (ChangeKind.Check, null, default, null, 0);
         (ExpiresAtMs, Terms, Role, Order, DroppedBy) = (0, default, ExpiryRole.Plain, KeyOrder.Untouched, null);
-        (DeletedBy, StaysMissing, IsRenamed) = (null, false, false);
+        (DeletedBy, StaysMissing, IsRenamed, HasNamedTtl) = (null, false, false, false);
         (IsShared, Session, _isRecognized, _isNoSession, FinalLogout) = (false, null, false, false, null);
     }
 
@@ -282,7 +285,7 @@ public sealed class KeySlot
     /// <param name="deletedBy">Null unless it is a delete.</param>
     public void Plan(ChangeKind kind, EntryValue? value, long expiresAtMs, Deletion? deletedBy = null)
     {
-        Terms = Terms with { HasNamedTtl = Terms.HasNamedTtl && expiresAtMs == ExpiresAtMs, MayBeLate = false };
+        (Terms, HasNamedTtl) = (Terms with { MayBeLate = false }, HasNamedTtl && expiresAtMs == ExpiresAtMs);
         (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
         (Session, _isRecognized) = (null, false);
         WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
@@ -310,11 +313,12 @@ public sealed class KeySlot
 
     /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
     /// <param name="nowMs">The time of the transaction.</param>
-    /// <param name="areReadsCurrent">As <see cref="ExpiryTerms.AreReadsCurrent"/>.</param>
+    /// <param name="areReadsCurrent">True if all reads of the transaction came from the storage, and are from one moment.</param>
     public Change ToChange(bool hasConditions, long nowMs, bool areReadsCurrent)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
         var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
+        var ttlMs = ExpiresAtMs - nowMs;
         var edited = kind == ChangeKind.Put ? Value?.Edited : null;
         return new(isPrecaution ? ChangeKind.Delete : kind, Key, hasConditions ? Condition : Condition.Always)
         {
@@ -329,10 +333,13 @@ public sealed class KeySlot
             Leeway = Leeway,
             Terms = Terms with
             {
-                AtMs = nowMs,
+                NamedTtlSeconds =
+                    HasNamedTtl && ttlMs % 1000 == 0 && ttlMs / 1000 is > 0 and <= int.MaxValue ? (int)(ttlMs / 1000) : 0,
                 MayBeLate = Terms.MayBeLate && ExpiresAtMs > 0 && IsPlainWrite,
-                IsRead = IsRead,
-                AreReadsCurrent = areReadsCurrent,
+                Sight =
+                    !IsRead ? KeySight.Unread
+                    : areReadsCurrent ? KeySight.Current
+                    : KeySight.Read,
             },
             Basis = Basis ?? default,
             EntryKind = Paged?.Kind ?? Value?.Kind ?? default,

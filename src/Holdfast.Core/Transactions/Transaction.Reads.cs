@@ -83,7 +83,7 @@ public sealed partial class Transaction
     {
         var expiresAtMs = ExpiryOf(key);
         return expiresAtMs != 0 && _slots.Find(key) is { SlackOrigin: { } origin } slot
-            ? store.State.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.Terms.HasNamedTtl)
+            ? store.State.ReportedSlack.Report(origin with { EndsAtMs = expiresAtMs }, NowMs, isJustNamed: slot.HasNamedTtl)
             : expiresAtMs;
     }
 

@@ -195,7 +195,8 @@ public sealed partial class Transaction(
     public void NoteTtl(SessionKey key, bool mayBeLate = true)
     {
         var slot = SlotOf(key);
-        slot.Terms = slot.Terms with { HasNamedTtl = true, MayBeLate = mayBeLate && slot.Role != ExpiryRole.Timer };
+        slot.HasNamedTtl = true;
+        slot.Terms = slot.Terms with { MayBeLate = mayBeLate && slot.Role != ExpiryRole.Timer };
     }
 
     /// <summary>Call this after a plain renewal to a time that the client has named. It may be late only if its framework checks the age.</summary>
@@ -220,7 +221,7 @@ public sealed partial class Transaction(
         slot.DependOn(Dependency.Value);
         _effect.Done |= Operation.Renew;
         Change(slot, ChangeKind.Renew, value: null, expiresAtMs, Changes.OptionalRenewals);
-        (slot.Terms, slot.Role) = (new() { HasNamedTtl = true, MayBeLate = true }, ExpiryRole.Plain);
+        (slot.Terms, slot.HasNamedTtl, slot.Role) = (new() { MayBeLate = true }, true, ExpiryRole.Plain);
     }
 
     /// <summary>The keys that the commit changes or depends on.</summary>

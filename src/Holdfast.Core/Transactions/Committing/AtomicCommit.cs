@@ -1,16 +1,12 @@
 using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
-using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Committing;
 
 /// <summary>The commit of the embedded store and PostgreSQL: sessions, tombstones, records and receipts in one call.</summary>
 /// <remarks>The guards are conditions of that call. The commit reads the tombstones themselves only after a conflict.</remarks>
-/// <param name="own">As <see cref="Transaction.OwnChanges"/>.</param>
-/// <param name="pages">Null for a transaction without paged collections.</param>
-internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts, Change[] own, TransactionPages? pages)
-    : Commit(request, plan)
+internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[] receipts) : Commit(request, plan)
 {
     /// <summary>The receipt of a logout may use the disk's reserve. A larger one could use it up.</summary>
     private const int MaxReceiptBytesInReserve = 256;
@@ -106,6 +102,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private Change[] ListChanges(List<Change>? records)
     {
+        var own = Request.Transaction.OwnChanges;
         var changes = BuildChanges(
             spare: receipts.Length + own.Length + (records?.Count ?? 0) + (SavesSession ? 1 : 0) + Guards.Length
         );
@@ -123,7 +120,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
             changes[^index] = Guards[^index].ToChange();
         }
 
-        if (pages is not null)
+        if (Request.Transaction.UsedPages is { } pages)
         {
             changes = [.. changes, .. pages.ListChanges(Slots)];
         }

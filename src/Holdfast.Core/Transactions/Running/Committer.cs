@@ -89,13 +89,7 @@ public sealed class Committer(Watches watches, IUserObserver users)
             CommitStep.RefuseReceipt => new(new Attempt.NoReceipt()),
             CommitStep.CommitAtOnce => Prepare(
                 request,
-                new AtomicCommit(
-                    request,
-                    request.Plan,
-                    request.Plan.NeedsReceipts ? request.ListReceipts() : [],
-                    transaction.OwnChanges,
-                    transaction.UsedPages
-                )
+                new AtomicCommit(request, request.Plan, request.Plan.NeedsReceipts ? request.ListReceipts() : [])
             ),
             CommitStep.CommitInSteps => Prepare(request, new StepwiseCommit(request, request.Plan)),
         };
