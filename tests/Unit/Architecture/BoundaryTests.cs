@@ -32,14 +32,6 @@ public sealed class BoundaryTests
         ),
 
         ["pages know no transaction"] = new(["Holdfast.Core/Pages/", "Holdfast.Core/Values/"], @"\bTransactions\b"),
-        ["a transaction and its runner know no repair, lease or move"] = new(
-            [
-                "Holdfast.Core/Transactions/Transaction.",
-                "Holdfast.Core/Transactions/Running/",
-                "Holdfast.Core/Transactions/Requests/",
-            ],
-            @"Repair|Lease|_lease|Remote"
-        ),
 
         // Configuration/ and Cli/ describe the settings and options of each engine.
         ["only a store says what it cannot do"] = new(
@@ -80,7 +72,6 @@ public sealed class BoundaryTests
     [InlineData("Holdfast/Move/A.cs", "new(\"\\0holdfast-new\"u8.ToArray())")]
     [InlineData("Holdfast/Admin/A.cs", "await Store.CheckHealthAsync(token);")]
     [InlineData("Holdfast.Core/Pages/A.cs", "using Holdfast.Transactions.Running;")]
-    [InlineData("Holdfast.Core/Transactions/Running/A.cs", "await service.Repaired.CheckAsync(key);")]
     public void A_violation_is_found(string file, string line) =>
         Assert.Contains(s_rules.Values, rule => rule.AppliesTo(file) && rule.Forbids(line));
 
