@@ -15,9 +15,9 @@ Terminal terminal = new();
 var parsed = fileOfKask is null
     ? CommandTree.Create(terminal).Parse(RedisServerOption.ShieldRest(args), new() { ResponseFileTokenReplacer = null }) // a cookie can begin with @
     : KaskCommandLine.Parse(terminal, fileOfKask);
-if (parsed.Errors.Count > 0 && parsed.CommandResult.Command.Name is (WhyCommand.Name or EndCommand.Name) and var name)
+if (parsed.Errors.Count > 0 && SessionsCommands.FindUsage(parsed.CommandResult.Command.Name) is { } usage)
 {
-    return terminal.Fail(name == WhyCommand.Name ? WhyCommand.Usage : EndCommand.Usage, ExitCode.Failure);
+    return terminal.Fail(usage, ExitCode.Failure);
 }
 
 if (parsed.Errors.Count > 0 && RedisServerArguments.Explain(args, parsed.UnmatchedTokens) is [_, ..] advice)

@@ -20,3 +20,6 @@ public interface IBackup
     /// <summary>What a restore needs beside the backup; null for nothing.</summary>
     string? Note => null;
 }
+
+/// <summary>How far a backup or a restore is.</summary>
+public sealed record CopyProgress(long BytesDone, long BytesTotal);

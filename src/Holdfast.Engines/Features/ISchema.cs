@@ -13,3 +13,6 @@ public interface ISchema
     /// <summary>Creates what is missing, and changes nothing that is there.</summary>
     Task<SchemaAnswer> ApplyAsync(IReadOnlyList<KeyValuePair<string, int>> replicas, CancellationToken cancellationToken);
 }
+
+/// <param name="Text">For the operator: what is there now, or what went wrong.</param>
+public sealed record SchemaAnswer(bool IsReady, string Text);

@@ -11,35 +11,30 @@ namespace Holdfast.Admin;
 /// POST /admin/backup on the Unix socket: copies the running store to a folder, and answers when the backup is complete. A client that
 /// accepts <see cref="BackupLine.MediaType"/> gets lines with the progress meanwhile.
 /// </summary>
-internal sealed class BackupEndpoint(IEngine engine)
+internal static class BackupEndpoint
 {
-    public const string Path = "/admin/backup";
-
     private static readonly TimeSpan s_progressInterval = TimeSpan.FromMilliseconds(200);
 
-    public static AdminEndpoint Create(IEngine engine) => new("POST", Path, new BackupEndpoint(engine).HandleAsync);
-
-    private async Task HandleAsync(HttpContext context)
-    {
-        if (engine.Capabilities.Backup is not { } backup)
-        {
-            await AdminHttp.RefuseAsync(context, AdminError.NotImplemented($"Only the embedded store is backed up this way. {engine.BackupAdvice}"));
-        }
-        else if (await AdminHttp.ReadAsync(context, AdminJson.Default.BackupRequest, """{"directory": "/an/absolute/path"}""") is { } request)
-        {
-            await (request.Directory is not { } directory || !System.IO.Path.IsPathFullyQualified(directory) || directory.Contains('\0')
-                    ? AdminHttp.RefuseAsync(context, AdminError.BadRequest("'directory' must be an absolute path on the server's machine."))
-                : BackUpAsync(context, backup, request));
-        }
-    }
+    public static AdminEndpoint Create(IEngine engine) =>
+        engine.Capabilities.Backup is { } backup
+            ? AdminApi.Backup.ServeByHand((request, context) => BackUpAsync(context, backup, request))
+            : AdminApi.Backup.NotImplemented($"Only the embedded store is backed up this way. {engine.BackupAdvice}");
 
     private static async Task BackUpAsync(HttpContext context, IBackup backup, BackupRequest request)
     {
+        if (request.Directory is not { } directory || !Path.IsPathFullyQualified(directory) || directory.Contains('\0'))
+        {
+            throw AdminException.BadRequest("'directory' must be an absolute path on the server's machine.");
+        }
+
         try
         {
             CopyProgress? latest = null;
             var copy = backup.TryBackUpAsync(
-                System.IO.Path.GetFullPath(request.Directory), progress => Volatile.Write(ref latest, progress), context.RequestAborted);
+                Path.GetFullPath(directory),
+                progress => Volatile.Write(ref latest, progress),
+                context.RequestAborted
+            );
             if (context.Request.Headers.Accept.ToString().Contains(BackupLine.MediaType, StringComparison.OrdinalIgnoreCase))
             {
                 await SendProgressAsync(context, copy, () => Volatile.Read(ref latest));
@@ -47,22 +42,24 @@ internal sealed class BackupEndpoint(IEngine engine)
 
             if (!await copy)
             {
-                await AdminHttp.RefuseAsync(context, new("Conflict", StatusCodes.Status409Conflict, "A backup is running already; one at a time."));
+                throw AdminException.Conflict("A backup is running already; one at a time.");
             }
-            else if (context.Response.HasStarted)
-            {
-                await SendAsync(context, new(Directory: request.Directory, Note: backup.Note));
-            }
-            else
-            {
-                await AdminHttp.AnswerAsync(context, request with { Note = backup.Note }, AdminJson.Default.BackupRequest);
-            }
+
+            await (
+                context.Response.HasStarted
+                    ? SendAsync(context, new(Directory: directory, Note: backup.Note))
+                    : AdminCall.AnswerAsync(context, request with { Note = backup.Note })
+            );
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await (context.Response.HasStarted
-                ? SendAsync(context, new(Error: failure.Message))
-                : AdminHttp.RefuseAsync(context, new("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message)));
+            await (
+                context.Response.HasStarted
+                    ? SendAsync(context, new(Error: failure.Message))
+                    : new AdminProblem("Unprocessable", StatusCodes.Status422UnprocessableEntity, failure.Message).SendAsync(
+                        context
+                    )
+            );
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -103,7 +100,10 @@ internal sealed class BackupEndpoint(IEngine engine)
             context.Response.ContentType = BackupLine.MediaType;
         }
 
-        await context.Response.WriteAsync($"{JsonSerializer.Serialize(line, BackupLineJson.Default.BackupLine)}\n", CancellationToken.None);
+        await context.Response.WriteAsync(
+            $"{JsonSerializer.Serialize(line, BackupLineJson.Default.BackupLine)}\n",
+            CancellationToken.None
+        );
     }
 }
 
@@ -112,3 +112,22 @@ internal sealed class BackupEndpoint(IEngine engine)
 /// <param name="Note">In the answer, if a restore needs more than the backup.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record BackupRequest([property: JsonRequired] string Directory, string? Note = null);
+
+/// <summary>One line of the answer to a backup with progress. It has exactly one of the first three fields.</summary>
+/// <param name="Directory">In the last line, if the backup is complete.</param>
+/// <param name="Error">In the last line, if the backup has failed.</param>
+/// <param name="Note">Beside the directory, if a restore needs more than the backup.</param>
+internal sealed record BackupLine(
+    CopyProgress? Progress = null,
+    string? Directory = null,
+    string? Error = null,
+    string? Note = null
+)
+{
+    public const string MediaType = "application/x-ndjson";
+}
+
+/// <summary>Unlike <see cref="AdminJson"/>, it writes an object on one line.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(BackupLine))]
+internal sealed partial class BackupLineJson : JsonSerializerContext;

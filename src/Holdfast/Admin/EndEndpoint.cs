@@ -1,8 +1,6 @@
 using System.Text;
 using Holdfast.Frameworks;
 using Holdfast.Move;
-using Holdfast.Operations;
-using Holdfast.Protocols.Http;
 using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
@@ -11,17 +9,15 @@ using Holdfast.Watching.Stories;
 
 namespace Holdfast.Admin;
 
-/// <summary>POST /admin/sessions/end on the Unix socket ends chosen sessions. A search takes many requests, so it stops with its command.</summary>
+/// <summary>Runs one request that ends chosen sessions. A search takes many requests, so it stops with its command.</summary>
 internal sealed partial class EndEndpoint(
     SessionService service,
     UserWatch users,
     Mover mover,
     EndRequest request,
-    HttpContext context
+    CancellationToken cancellation
 )
 {
-    public const string Path = "/admin/sessions/end";
-
     private const int PageKeys = 500;
 
     private static readonly TimeSpan s_stepLength = TimeSpan.FromSeconds(1);
@@ -29,17 +25,6 @@ internal sealed partial class EndEndpoint(
     private readonly SessionEnder _ender = new(service);
     private long _examined;
     private long _matched;
-
-    public static AdminEndpoint Create(SessionService service, UserWatch users, Mover mover) => new("POST", Path, async context =>
-        {
-            if (
-                await AdminHttp.ReadAsync(context, AdminJson.Default.EndRequest, """{"prefix": "sess:", "ends": false}""") is
-                { } request
-            )
-            {
-                await new EndEndpoint(service, users, mover, request, context).HandleAsync();
-            }
-        });
 
     /// <summary>Those that may have keys; at least one.</summary>
     /// <param name="named">Null for all.</param>
@@ -53,24 +38,23 @@ internal sealed partial class EndEndpoint(
             : inUse;
     }
 
-    private async Task HandleAsync()
+    public async Task<EndStep> RunAsync()
     {
+        if (request.FindMistake(service.DatabaseCount) is { } mistake)
+        {
+            throw AdminException.BadRequest(mistake);
+        }
+
         try
         {
-            await (
-                request.FindMistake(service.DatabaseCount) is { } mistake ? RefuseAsync(mistake)
-                : request.IsSearch ? SearchAsync()
-                : request.User is { } user
-                    ? EndLoginsAsync(await LoginChoice.OfUserAsync(service, user, request.Site, await ListDatabasesAsync()))
+            var databases = await ListDatabasesAsync(service, request.Database, cancellation);
+            return await (
+                request.IsSearch ? SearchAsync(databases)
+                : request.User is { } user ? EndLoginsAsync(await LoginChoice.OfUserAsync(service, user, request.Site, databases))
                 : LoginKeys.FindInCookies(request.Key!) is [var place]
-                    ? EndLoginsAsync(await LoginChoice.OfCookieAsync(service, place, await ListDatabasesAsync()))
-                : EndOneAsync()
+                    ? EndLoginsAsync(await LoginChoice.OfCookieAsync(service, place, databases))
+                : EndOneAsync(databases)
             );
-        }
-        catch (Exception failure) when (failure is OperationException or StoreFailedException)
-        {
-            var detail = $"The storage failed ({failure.Message}), so sessions may be left. Run the command again.";
-            await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed(detail));
         }
         finally
         {
@@ -83,10 +67,10 @@ internal sealed partial class EndEndpoint(
     }
 
     /// <summary>A cookie can stand for many keys. A guess must not delete the wrong one, so a header with several cookies is not split.</summary>
-    private async Task EndOneAsync()
+    private async Task<EndStep> EndOneAsync(int[] databases)
     {
         var keys =
-            from database in await ListDatabasesAsync()
+            from database in databases
             let prefixes = users.PrefixesIn(database).Append(request.KeyPrefix).OfType<string>()
             from name in request.Key!.Contains(';') ? [request.Key] : Cookies.KeysOf(request.Key, prefixes)
             let key = Databases.KeyOf(database, Encoding.UTF8.GetBytes(name))
@@ -95,20 +79,20 @@ internal sealed partial class EndEndpoint(
         var found = await _ender.FindAsync(keys, test: null);
         if (found.Count > 1)
         {
-            await RefuseAsync($"This fits {found.Count} keys, so none was ended. Give its whole key, and --database.");
-            return;
+            throw AdminException.BadRequest(
+                $"This fits {found.Count} keys, so none was ended. Give its whole key, and --database."
+            );
         }
 
         await TakeAsync(found);
-        await AnswerAsync(searched: found.Count, unlisted: 0, next: null);
+        return CreateStep(searched: found.Count);
     }
 
-    private async Task EndLoginsAsync(LoginChoice choice)
+    private async Task<EndStep> EndLoginsAsync(LoginChoice choice)
     {
         if (choice.Obstacle is { } obstacle)
         {
-            await RefuseAsync(obstacle);
-            return;
+            throw AdminException.BadRequest(obstacle);
         }
 
         _matched = choice.Logins.Count(one => one.Login.ExpiresAtMs > service.Store.NowMs);
@@ -123,16 +107,14 @@ internal sealed partial class EndEndpoint(
             ChosenSessionsEnded(service.Logger, _matched);
         }
 
-        await AnswerAsync(searched: _matched, unlisted: 0, next: null);
+        return CreateStep(searched: _matched);
     }
 
-    private async Task SearchAsync()
+    private async Task<EndStep> SearchAsync(int[] databases)
     {
-        var databases = await ListDatabasesAsync();
         if (FindObstacle(databases) is { } obstacle)
         {
-            await RefuseAsync(obstacle);
-            return;
+            throw AdminException.BadRequest(obstacle);
         }
 
         var prefix = Encoding.UTF8.GetBytes(request.Prefix ?? "");
@@ -145,7 +127,7 @@ internal sealed partial class EndEndpoint(
         var next = request.From is { } from && databases.Contains(from.Database) ? from : After(request.From?.Database ?? -1);
         while (next is not null && service.Time.GetElapsedTime(began) < s_stepLength)
         {
-            var page = await service.Listing.Keys!.ListAsync(next.Database, next.Cursor, PageKeys, context.RequestAborted);
+            var page = await service.Listing.Keys!.ListAsync(next.Database, next.Cursor, PageKeys, cancellation);
             Demand(page.Result);
             var keys = page
                 .Keys.Select(listed => listed.Key)
@@ -158,12 +140,12 @@ internal sealed partial class EndEndpoint(
             next = page.Cursor == 0 ? After(next.Database) : next with { Cursor = page.Cursor };
         }
 
-        await AnswerAsync(
-            searched,
-            unlisted,
-            next,
-            request is { Database: null, Prefix: null } ? attributes?.FrameworksWithoutKeys : null
-        );
+        return CreateStep(searched) with
+        {
+            Unlisted = unlisted,
+            Next = next,
+            FrameworksWithoutKeys = request is { Database: null, Prefix: null } ? attributes?.FrameworksWithoutKeys : null,
+        };
 
         SearchPosition? After(int done) =>
             databases.Order().Where(one => one > done).Select(one => new SearchPosition(one, 0)).FirstOrDefault();
@@ -179,8 +161,6 @@ internal sealed partial class EndEndpoint(
             ? "A search needs listing, which is off. Start Holdfast with --listing or listing.key_file. Each key then becomes listable at its next use."
         : null;
 
-    private Task<int[]> ListDatabasesAsync() => ListDatabasesAsync(service, request.Database, context.RequestAborted);
-
     private Task TakeAsync(List<SessionKey> matches)
     {
         matches.RemoveAll(LoginKeys.IsSiteList); // it is no session
@@ -188,24 +168,12 @@ internal sealed partial class EndEndpoint(
         return request.Ends ? _ender.EndAsync(matches) : Task.CompletedTask;
     }
 
-    private Task AnswerAsync(
-        long searched,
-        long unlisted,
-        SearchPosition? next,
-        IReadOnlyList<string>? frameworksWithoutKeys = null
-    ) =>
-        AdminHttp.AnswerAsync(
-            context,
-            new EndStep(searched, _matched, unlisted, _ender.Unreadable, next, _ender.StopsSaves)
-            {
-                Examined = _examined,
-                Unjudged = _ender.Unjudged,
-                FrameworksWithoutKeys = frameworksWithoutKeys,
-            },
-            AdminJson.Default.EndStep
-        );
-
-    private Task RefuseAsync(string reason) => AdminHttp.RefuseAsync(context, AdminError.BadRequest(reason));
+    private EndStep CreateStep(long searched) =>
+        new(searched, _matched, Unlisted: 0, _ender.Unreadable, Next: null, _ender.StopsSaves)
+        {
+            Examined = _examined,
+            Unjudged = _ender.Unjudged,
+        };
 
     private static void Demand(WriteResult result)
     {

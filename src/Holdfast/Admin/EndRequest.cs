@@ -62,4 +62,19 @@ internal sealed record EndStep(long Searched, long Matched, long Unlisted, long 
 
     /// <summary>In a search of all sessions for an attribute: the named frameworks of which this step has met no key.</summary>
     public IReadOnlyList<string>? FrameworksWithoutKeys { get; init; }
+
+    /// <summary>Returns the sum of this step and the next one of the same search.</summary>
+    public EndStep Add(EndStep step) =>
+        step with
+        {
+            Searched = Searched + step.Searched,
+            Matched = Matched + step.Matched,
+            Unlisted = Unlisted + step.Unlisted,
+            Unreadable = Unreadable + step.Unreadable,
+            StopsSaves = StopsSaves && step.StopsSaves,
+            Examined = Examined + step.Examined,
+            Unjudged = Unjudged + step.Unjudged,
+            FrameworksWithoutKeys = FrameworksWithoutKeys?.Intersect(step.FrameworksWithoutKeys ?? []).ToList()
+                ?? step.FrameworksWithoutKeys,
+        };
 }

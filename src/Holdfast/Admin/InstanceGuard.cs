@@ -22,7 +22,8 @@ internal sealed class InstanceGuard(Uri address, int listenPort, string? dataFol
     public AdminEndpoint Protect(AdminEndpoint endpoint) =>
         endpoint with
         {
-            HandleAsync = context => IsMeant(context.Request.Headers) ? endpoint.HandleAsync(context) : RefuseAsync(context),
+            HandleAsync = context =>
+                IsMeant(context.Request.Headers) ? endpoint.HandleAsync(context) : Misdirected.SendAsync(context),
         };
 
     private bool IsMeant(IHeaderDictionary headers)
@@ -33,9 +34,6 @@ internal sealed class InstanceGuard(Uri address, int listenPort, string? dataFol
             && (data is null || Uri.UnescapeDataString(data) == dataFolder);
     }
 
-    private Task RefuseAsync(HttpContext context) =>
-        AdminHttp.RefuseAsync(
-            context,
-            new("Misdirected request", StatusCodes.Status421MisdirectedRequest, $"belongs to another instance ({address})")
-        );
+    private AdminProblem Misdirected =>
+        new("Misdirected request", StatusCodes.Status421MisdirectedRequest, $"belongs to another instance ({address})");
 }

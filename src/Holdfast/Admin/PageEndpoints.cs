@@ -4,22 +4,22 @@ using Holdfast.Telemetry;
 
 namespace Holdfast.Admin;
 
-/// <summary>GET /: the status page. The other paths return its graphs and its events as JSON.</summary>
+/// <summary>GET /: the status page. The other paths return its graphs, events and tables as JSON.</summary>
 internal static class PageEndpoints
 {
-    /// <param name="statusPath">Where the page finds the status. An instance and a proxy differ in that.</param>
-    public static IEnumerable<AdminEndpoint> Create(string statusPath, StatusHistory history, RecentEvents events) =>
+    /// <param name="status">Where the page finds the status. An instance and a proxy differ in that.</param>
+    public static IEnumerable<AdminEndpoint> Create(
+        AdminCall status,
+        StatusHistory history,
+        RecentEvents events,
+        Func<Report> tables
+    ) =>
         [
-            new("GET", "/", context => SendPageAsync(context, statusPath)),
-            new("GET", "/admin/history/recent", context =>
-                AdminHttp.AnswerAsync(context, history.ReadRecent(), AdminJson.Default.IReadOnlyListHistoryStep)
-            ),
-            new("GET", "/admin/history", context =>
-                AdminHttp.AnswerAsync(context, history.Read(), AdminJson.Default.IReadOnlyListHistoryStep)
-            ),
-            new("GET", "/admin/events", context =>
-                AdminHttp.AnswerAsync(context, events.Read(), AdminJson.Default.IReadOnlyListRecentEvent)
-            ),
+            new("GET", "/", context => SendPageAsync(context, status.Path)),
+            AdminApi.RecentHistory.Serve(history.ReadRecent),
+            AdminApi.History.Serve(history.Read),
+            AdminApi.Events.Serve(events.Read),
+            AdminApi.Tables.Serve(tables),
         ];
 
     private static async Task SendPageAsync(HttpContext context, string statusPath)

@@ -43,3 +43,6 @@ internal sealed record SessionCount(string Summary)
         return isEstimate ? $"about {figures} (an estimate)" : figures;
     }
 }
+
+/// <summary>The live entries of one database.</summary>
+internal sealed record DatabaseCount(int Database, long Count, long Bytes, bool IsEstimate);

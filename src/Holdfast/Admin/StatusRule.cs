@@ -26,3 +26,30 @@ internal static class StatusRule
         };
     }
 }
+
+/// <summary>One fact about an instance or a proxy. Only the <see cref="StatusRule"/> turns findings into a state.</summary>
+/// <param name="Text">Sentences with the cause and the remedy.</param>
+internal sealed record Finding(Impact Impact, string Text)
+{
+    /// <summary>The text without callers, addresses and paths, for a client that has not logged in. Null to tell it nothing.</summary>
+    public string? PublicText { get; init; }
+}
+
+/// <summary>What a <see cref="Finding"/> means for users, the worst first.</summary>
+internal enum Impact
+{
+    /// <summary>Sessions cannot be read.</summary>
+    Outage,
+
+    /// <summary>Many users have just lost their sessions.</summary>
+    UsersLost,
+
+    /// <summary>Some requests or connections fail or wait.</summary>
+    ClientsFail,
+
+    /// <summary>Users are served, but maintenance must not begin.</summary>
+    AtRisk,
+
+    /// <summary>The finding does not change the state.</summary>
+    Warning,
+}

@@ -1,7 +1,5 @@
 using System.Text;
 using Holdfast.Frameworks;
-using Holdfast.Operations;
-using Holdfast.Protocols.Http;
 using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Watching;
@@ -9,85 +7,41 @@ using Holdfast.Watching.Stories;
 
 namespace Holdfast.Admin;
 
-/// <summary>POST /admin/sessions/why tells the story of one session. Only the Unix socket has it, because it confirms a guessed key.</summary>
-internal static class WhyEndpoint
+/// <summary>Tells the story of one session.</summary>
+internal sealed class WhyEndpoint(SessionService service, UserWatch users)
 {
-    public const string Path = "/admin/sessions/why";
-
-    public static AdminEndpoint Create(SessionService service, UserWatch users) =>
-        new("POST", Path, context => HandleAsync(context, service, users));
-
-    private static async Task HandleAsync(HttpContext context, SessionService service, UserWatch users)
+    public async Task<SessionStory> TellAsync(WhyRequest request, CancellationToken cancellation)
     {
-        if (await AdminHttp.ReadAsync(context, AdminJson.Default.WhyRequest, """{"key": "KEY OR COOKIE"}""") is not { } request)
-        {
-            return;
-        }
-
         if (request.FindMistake(service.DatabaseCount) is { } mistake)
         {
-            await AdminHttp.RefuseAsync(context, AdminError.BadRequest(mistake));
-            return;
+            throw AdminException.BadRequest(mistake);
         }
 
-        try
-        {
-            var choice = await ChooseLoginsAsync(service, request, context.RequestAborted);
-            await (
-                choice?.Obstacle is { } obstacle
-                    ? AdminHttp.RefuseAsync(context, AdminError.BadRequest(obstacle))
-                    : AdminHttp.AnswerAsync(
-                        context,
-                        await TellAsync(service, users, request, choice, context.RequestAborted),
-                        AdminJson.Default.SessionStory
-                    )
-            );
-        }
-        catch (Exception failure) when (failure is OperationException or StoreFailedException)
-        {
-            var detail = $"The storage failed ({failure.Message}), so nothing is known of the session. See 'holdfast status'.";
-            await AdminHttp.RefuseAsync(context, SessionsEndpoints.StorageFailed(detail));
-        }
-    }
-
-    /// <summary>Returns null unless the request is about Holdfast.AspNetCore.</summary>
-    private static async Task<LoginChoice?> ChooseLoginsAsync(
-        SessionService service,
-        WhyRequest request,
-        CancellationToken cancellation
-    ) =>
-        request.User is { } user
-            ? await LoginChoice.OfUserAsync(
-                service,
-                user,
-                request.Site,
-                await EndEndpoint.ListDatabasesAsync(service, request.Database, cancellation)
-            )
-        : LoginKeys.FindInCookies(request.Key!) is [var place, ..]
-            ? await LoginChoice.OfCookieAsync(
-                service,
-                place,
-                await EndEndpoint.ListDatabasesAsync(service, request.Database, cancellation)
-            )
-        : null;
-
-    private static async Task<SessionStory> TellAsync(
-        SessionService service,
-        UserWatch users,
-        WhyRequest request,
-        LoginChoice? choice,
-        CancellationToken cancellation
-    )
-    {
         StoryReader reader = new(service.Store, users);
-        if (choice is null)
+        if (await ChooseLoginsAsync(request, cancellation) is not { } choice)
         {
             return await reader.ReadAsync(request.Key!, request.Prefix, request.Database, cancellation);
+        }
+
+        if (choice.Obstacle is { } obstacle)
+        {
+            throw AdminException.BadRequest(obstacle);
         }
 
         var index = Encoding.ASCII.GetString(Databases.NameOf(choice.Indexes[0].Key).Span);
         return await new LoginStory(users, service.Store.NowMs).TellAsync(choice, cancellation)
             ?? LoginStory.WithoutRecord(await reader.ReadAsync(index, prefix: null, request.Database, cancellation));
+    }
+
+    /// <summary>Returns null unless the request is about Holdfast.AspNetCore.</summary>
+    private async Task<LoginChoice?> ChooseLoginsAsync(WhyRequest request, CancellationToken cancellation)
+    {
+        return request.User is { } user ? await LoginChoice.OfUserAsync(service, user, request.Site, await ListAsync())
+            : LoginKeys.FindInCookies(request.Key!) is [var place, ..]
+                ? await LoginChoice.OfCookieAsync(service, place, await ListAsync())
+            : null;
+
+        Task<int[]> ListAsync() => EndEndpoint.ListDatabasesAsync(service, request.Database, cancellation);
     }
 }
 

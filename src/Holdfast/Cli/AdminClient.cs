@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Holdfast.Admin;
 using Holdfast.Hosting;
 using Holdfast.Storage.Systems;
@@ -16,7 +15,7 @@ internal static class AdminClient
 
     public static string PermissionRemedy => Platform.Current.Hints.SocketPermission;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>systemd has a link for each unit that is enabled.</summary>
     private static bool HasOnlyProxy =>
@@ -25,7 +24,7 @@ internal static class AdminClient
     /// <summary>No proxy: the listener is on this machine. No time limit: some answers take as long as the disk does.</summary>
     public static HttpClient Connect(AdminListener admin)
     {
-        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = s_patience };
+        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = s_connectTimeout };
         if (admin.FindSocket() is { } path)
         {
             handler.ConnectCallback = (_, cancellation) => Platform.Current.ConnectSocketAsync(path, cancellation);
@@ -46,63 +45,39 @@ internal static class AdminClient
     }
 
     /// <summary>Sends a request and returns the answer.</summary>
-    /// <param name="patience">How long to wait for the answer; 30 seconds by default.</param>
     /// <exception cref="AdminRequestException">The request failed. The message contains the cause and the remedy.</exception>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    public static async Task<T> AskAsync<T>(
-        AdminListener admin,
-        HttpMethod method,
-        string path,
-        HttpContent? content,
-        JsonTypeInfo<T> type,
-        CancellationToken cancellation,
-        TimeSpan? patience = null
-    )
-    {
-        using HttpRequestMessage request = new(method, path) { Content = content };
-        T? answer = default;
-        await SendAsync(
-            admin,
-            request,
-            async (body, waiting) => answer = await body.ReadFromJsonAsync(type, waiting),
-            patience ?? s_patience,
-            cancellation
-        );
-        return answer!;
-    }
+    public static Task<TAnswer> AskAsync<TAnswer>(AdminListener admin, AdminCall<TAnswer> call, CancellationToken cancellation) =>
+        SendAsync(admin, call, content: null, ReadAsync<TAnswer>, cancellation);
 
-    /// <summary>Sends a request with a body and returns the answer.</summary>
-    /// <inheritdoc cref="AskAsync"/>
-    public static async Task<TAnswer> PostAsync<T, TAnswer>(
+    /// <inheritdoc cref="AskAsync{TAnswer}"/>
+    public static Task<TAnswer> AskAsync<TRequest, TAnswer>(
         AdminListener admin,
-        string path,
-        T body,
-        JsonTypeInfo<T> bodyType,
-        JsonTypeInfo<TAnswer> type,
-        CancellationToken cancellation,
-        TimeSpan? patience = null
-    )
-    {
-        using var content = JsonContent.Create(body, bodyType);
-        return await AskAsync(admin, HttpMethod.Post, path, content, type, cancellation, patience);
-    }
-
-    /// <summary>Sends a request, and hands a good answer to <paramref name="read"/> while it still arrives.</summary>
-    /// <param name="request">Its address is a path.</param>
-    /// <param name="patience">How long the whole answer may take.</param>
-    /// <inheritdoc cref="AskAsync"/>
-    public static async Task SendAsync(
-        AdminListener admin,
-        HttpRequestMessage request,
-        Func<HttpContent, CancellationToken, Task> read,
-        TimeSpan patience,
+        AdminCall<TRequest, TAnswer> call,
+        TRequest request,
         CancellationToken cancellation
     )
+        where TRequest : class => SendAsync(admin, call, BodyOf(request), ReadAsync<TAnswer>, cancellation);
+
+    public static HttpContent BodyOf<T>(T request) => JsonContent.Create(request, AdminJson.Of<T>());
+
+    /// <summary>Sends a request, and hands a good answer to <paramref name="read"/> while it still arrives.</summary>
+    /// <inheritdoc cref="AskAsync{TAnswer}"/>
+    public static async Task<T> SendAsync<T>(
+        AdminListener admin,
+        AdminCall call,
+        HttpContent? content,
+        Func<HttpContent, CancellationToken, Task<T>> read,
+        CancellationToken cancellation,
+        string accept = "application/json"
+    )
     {
+        using HttpRequestMessage request = new(new(call.Method), call.Path) { Content = content };
+        request.Headers.Accept.ParseAdd(accept);
         admin = admin.Locate();
         using var client = Connect(admin);
         client.BaseAddress = admin.Url;
-        using CancellationTokenSource limit = new(patience, TimeProvider.System);
+        using CancellationTokenSource limit = new(call.Timeout, TimeProvider.System);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         try
         {
@@ -112,7 +87,7 @@ internal static class AdminClient
                 throw await RefusalAsync(response, admin, waiting.Token);
             }
 
-            await read(response.Content, waiting.Token);
+            return await read(response.Content, waiting.Token);
         }
         catch (HttpRequestException unreachable)
         {
@@ -137,10 +112,13 @@ internal static class AdminClient
         }
         catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
         {
-            var waited = limit.IsCancellationRequested ? patience : s_patience;
+            var waited = limit.IsCancellationRequested ? call.Timeout : s_connectTimeout;
             throw new AdminRequestException($"{admin} did not answer within {waited.TotalSeconds:0} s.", late) { MayPass = true };
         }
     }
+
+    private static async Task<T> ReadAsync<T>(HttpContent body, CancellationToken cancellation) =>
+        (await body.ReadFromJsonAsync(AdminJson.Of<T>(), cancellation))!;
 
     /// <summary>Names every place of the search, each with what was there.</summary>
     /// <param name="lastProblem">What was at the place that got the request.</param>
@@ -206,9 +184,17 @@ internal static class AdminClient
             );
         }
 
-        var detail = (await response.Content.ReadFromJsonAsync(AdminJson.Default.AdminError, cancellation))!.Detail;
+        var detail = (await ReadAsync<AdminProblem>(response.Content, cancellation)).Detail;
         return response.StatusCode == HttpStatusCode.MisdirectedRequest
             ? NotFound(admin, $"the {(admin.Port is null ? "socket" : "admin port")} {detail}")
             : new($"the server refused ({(int)response.StatusCode}): {detail}");
     }
+}
+
+/// <summary>A request to the admin listener failed for a reason that an operator can fix.</summary>
+internal sealed class AdminRequestException(string message, Exception? inner = null)
+    : CommandFailedException(message, inner: inner)
+{
+    /// <summary>True if the same request may succeed later, because the server is down or starting.</summary>
+    public bool MayPass { get; init; }
 }

@@ -79,36 +79,19 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
 
     public override string ToString() => OnlyData?.Folder ?? FindSocket() ?? Url.ToString();
 
-    /// <summary>Adds the options that name the server, and runs the command against it.</summary>
-    /// <param name="changes">Whether it changes something. Then it needs the Unix socket, and has no option <c>--admin</c>.</param>
-    public static Command Attach(
-        Terminal terminal, Command command, bool changes, Func<AdminListener, ParseResult, CancellationToken, Task<int>> run)
+    /// <summary>The options that name the server.</summary>
+    public static Option[] OptionsFor(Reach reach) => reach switch
     {
-        ConfigCommand.AddOptions(command, [SettingOption.Port, SettingOption.Data]);
-        if (!changes)
-        {
-            command.Add(s_admin);
-        }
+        Reach.None => [],
+        Reach.Socket => [ConfigCommand.FileOption, SettingOption.Port.Option, SettingOption.Data.Option],
+        Reach.Port => [.. OptionsFor(Reach.Socket), s_admin],
+    };
 
-        command.SetAction(async (parsed, cancellation) =>
-        {
-            try
-            {
-                return Find(terminal, parsed, changes) is { } listener
-                    ? await run(listener, parsed, cancellation)
-                    : ExitCode.BadConfiguration;
-            }
-            catch (AdminRequestException failure)
-            {
-                return terminal.Fail(failure.Message, ExitCode.Failure);
-            }
-        });
-        return command;
-    }
-
-    /// <summary>Finds the server that a command line names. Returns null if the configuration has errors, which it prints.</summary>
-    private static AdminListener? Find(Terminal terminal, ParseResult parsed, bool changes)
+    /// <summary>Finds the server that a command line names.</summary>
+    /// <param name="changes">Whether the command changes something. Then it needs the Unix socket.</param>
+    public static AdminListener Find(CommandRun run, bool changes)
     {
+        var parsed = run.Parsed;
         var admin = parsed.GetValue(s_admin);
         if (admin is not null && changes)
         {
@@ -120,11 +103,8 @@ internal sealed record AdminListener(Uri? Port, params IReadOnlyList<string> Soc
             return new(admin);
         }
 
-        if (ConfigCommand.Load(terminal, parsed, needsSecrets: false, use: ConfigurationUse.FindServer) is not { Options: var options } configuration)
-        {
-            return null;
-        }
-
+        var configuration = run.LoadConfiguration(ConfigurationUse.FindServer, needsSecrets: false);
+        var options = configuration.Options;
         if (options.Proxy.IsSet)
         {
             return changes

@@ -16,10 +16,21 @@ internal static class CommandTree
           78  the configuration is wrong: every mistake is on standard error as FILE:LINE: key: message
         """;
 
+    private static (string Title, CommandRow[] Rows)[] Groups =>
+        [
+            ("to run it", [ServeCommand.Row(replacesKask: false), ProxyCommand.Row]),
+            ("to set it up", SetupCommands.Rows),
+            ("to see how users are doing", StatusCommands.Rows),
+            ("for maintenance", MaintenanceCommands.Rows),
+            ("for the embedded store", BackupCommands.Rows),
+        ];
+
     public static RootCommand Create(Terminal terminal)
     {
         RootCommand root = [];
-        var groups = CreateGroups(terminal);
+        var groups = Array.ConvertAll(Groups, group =>
+            (group.Title, Commands: Array.ConvertAll(group.Rows, row => row.ToCommand(terminal)))
+        );
         foreach (var command in groups.SelectMany(group => group.Commands))
         {
             root.Add(command);
@@ -29,43 +40,4 @@ internal static class CommandTree
         help.Action = new Overview(groups, (SynchronousCommandLineAction)help.Action!);
         return root;
     }
-
-    private static (string Title, Command[] Commands)[] CreateGroups(Terminal terminal) =>
-        [
-            ("to run it", [ServeCommand.Create(terminal), ProxyCommand.Create(terminal)]),
-            (
-                "to set it up",
-                [
-                    SetupCommand.Create(terminal),
-                    ConfigCommand.Create(terminal),
-                    TokenCommand.Create(terminal),
-                    ListingKeyCommand.Create(terminal),
-                    SchemaCommand.Create(terminal),
-                    MoveCommand.Create(terminal),
-                ]
-            ),
-            (
-                "to see how users are doing",
-                [
-                    StatusCommand.Create(terminal),
-                    SessionsCommand.Create(terminal),
-                    TopCommand.Create(terminal),
-                    CoordinatorsCommand.Create(terminal),
-                    HealthcheckCommand.Create(terminal),
-                ]
-            ),
-            (
-                "for maintenance",
-                [
-                    OkToStopCommand.Create(terminal),
-                    PoolCommands.Depool(terminal),
-                    PoolCommands.Pool(terminal),
-                    AcceptStorageCommand.Create(terminal),
-                ]
-            ),
-            (
-                "for the embedded store",
-                [BackupCommands.Backup(terminal), BackupCommands.Restore(terminal), RepairCommand.Create(terminal)]
-            ),
-        ];
 }

@@ -5,6 +5,7 @@ using Holdfast.Engines;
 using Holdfast.Hosting;
 using Holdfast.Storage.Systems;
 using Spectre.Console;
+using static Holdfast.Cli.Symbols;
 
 namespace Holdfast.Cli;
 
@@ -15,72 +16,33 @@ internal static class ConfigCommand
 
     private const string FileOfPackage = "/etc/holdfast/holdfast.yaml";
 
-    private static readonly Option<string?> s_file = new("--config", "-c")
-    {
-        Description = "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.",
-        HelpName = "FILE",
-    };
+    private static readonly Option<bool> s_container =
+        Flag("--container", "Uses defaults for a container: all addresses, Redis clients on port 6379, and the embedded store in /data.");
 
-    private static readonly Option<bool> s_container = new("--container")
-    {
-        Description = "Uses defaults for a container: all addresses, Redis clients on port 6379, and the embedded store in /data.",
-    };
+    private static readonly Argument<string?> s_fileArgument = Optional("FILE", "The configuration file.");
 
-    private static readonly Argument<string?> s_fileArgument = new("FILE")
-    {
-        Description = "The configuration file.",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
+    public static Option<string?> FileOption { get; } =
+        Valued("--config", "FILE", "The configuration file (YAML; Kask's works unchanged). Without it, a built-in configuration is used.", "-c");
 
-    public static Command Create(Terminal terminal) => new("config", "Checks and shows the configuration.")
-    {
-        Check(terminal),
-        Show(terminal),
-    };
+    /// <summary>The options of a command that opens the storage itself.</summary>
+    public static Option[] StorageOptions => [FileOption, SettingOption.Port.Option, SettingOption.Data.Option, SettingOption.Postgres.Option];
 
-    /// <summary>Gives a command without a server its options. <see cref="Load"/> then reads them.</summary>
-    /// <param name="settings">The options beside <c>--config</c>; by default <c>--port</c>, <c>--data</c> and <c>--postgres</c>.</param>
-    public static Command AddOptions(Command command, IReadOnlyList<SettingOption>? settings = null)
-    {
-        command.Add(s_file);
-        foreach (var setting in settings ?? [SettingOption.Port, SettingOption.Data, SettingOption.Postgres])
-        {
-            command.Add(setting.Option);
-        }
+    public static Option[] ServeOptions =>
+        [FileOption, .. SettingOption.All.Select(setting => setting.Option), s_container, ListingOption.Option, RedisServerOption.Option];
 
-        return command;
-    }
-
-    /// <summary>Gives a command all options of <c>serve</c>.</summary>
-    public static Command AddServeOptions(Command command)
-    {
-        AddOptions(command, SettingOption.All).Add(s_container);
-        command.Add(ListingOption.Option);
-        command.Add(RedisServerOption.Option);
-        return command;
-    }
+    public static CommandRow Row => CommandRow.Group(
+        "config",
+        "Checks and shows the configuration.",
+        new("check", "Lists all errors in the settings and in the files that they name.", [s_fileArgument, .. ServeOptions], Check),
+        new("show", "Shows every setting in force and where it comes from; secrets are masked.", [s_fileArgument, .. ServeOptions], Show));
 
     public static bool IsContainer(ParseResult parsed) => parsed.GetValue(s_container);
 
     /// <summary>The configuration file of a command line; null for the built-in configuration.</summary>
-    public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(s_file);
+    public static string? FileOf(ParseResult parsed) => parsed.GetValue(s_fileArgument) ?? parsed.GetValue(FileOption);
 
-    /// <summary>
-    /// Loads the configuration that a command line names, and writes its warnings and errors to standard error. Returns null if there are
-    /// errors.
-    /// </summary>
-    /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are
-    /// missing.</param>
+    /// <summary>Loads the configuration that a command line names. It prints nothing, and returns a configuration with errors too.</summary>
     /// <param name="arguments">Settings that the command takes as arguments.</param>
-    public static LoadedConfiguration? Load(
-        Terminal terminal, ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
-        ConfigurationUse use = ConfigurationUse.OpenStorage)
-    {
-        var configuration = Read(parsed, needsSecrets, arguments);
-        return Report(terminal.Messages, configuration, use) ? configuration : null;
-    }
-
-    /// <summary>As <see cref="Load"/>, but it prints nothing, and returns a configuration with errors too.</summary>
     public static LoadedConfiguration Read(
         ParseResult parsed, bool needsSecrets = true, (string Option, string Path, string Text)[]? arguments = null,
         IReadOnlyDictionary<string, string>? moreVariables = null)
@@ -95,9 +57,9 @@ internal static class ConfigCommand
             RedisServerOption.Translate(parsed, IsContainer(parsed)), moreVariables);
     }
 
-    /// <summary>Reports the warnings and errors of a configuration and of its access file. Returns false if there are errors.</summary>
-    public static bool CheckToServe(IMessages messages, LoadedConfiguration configuration) =>
-        Report(messages, configuration, ConfigurationUse.Serve) && CheckAccessFile(messages, configuration);
+    /// <summary>Prints the warnings and errors of a configuration. Errors end the command.</summary>
+    public static LoadedConfiguration Demand(IMessages messages, LoadedConfiguration configuration, ConfigurationUse use) =>
+        Report(messages, configuration, use) ? configuration : throw CommandFailedException.BadConfiguration();
 
     /// <summary>An operator may have put a password into the file, and believe that the server asks for it.</summary>
     public static void WarnOfUnreadFile(Terminal terminal, ParseResult parsed)
@@ -125,8 +87,8 @@ internal static class ConfigCommand
                 + $"remove it. {engine.BackupAdvice}");
     }
 
-    /// <summary>As <see cref="Load"/>, with the variables that the unit of systemd would add to this file.</summary>
-    private static LoadedConfiguration? LoadAsUnit(Terminal terminal, ParseResult parsed)
+    /// <summary>Loads the configuration with the variables that the unit of systemd would add to its file.</summary>
+    private static LoadedConfiguration LoadAsUnit(Terminal terminal, ParseResult parsed)
     {
         Dictionary<string, string>? variables = null;
         if (FileOf(parsed) is { Length: > 0 } file && UnitEnvironment.FileFor(file) is { } ofUnit && File.Exists(ofUnit))
@@ -142,8 +104,7 @@ internal static class ConfigCommand
             }
         }
 
-        var configuration = Read(parsed, needsSecrets: false, moreVariables: variables);
-        return Report(terminal.Messages, configuration, ConfigurationUse.Serve) ? configuration : null;
+        return Demand(terminal.Messages, Read(parsed, needsSecrets: false, moreVariables: variables), ConfigurationUse.Serve);
     }
 
     private static bool Report(IMessages messages, LoadedConfiguration configuration, ConfigurationUse use)
@@ -173,7 +134,8 @@ internal static class ConfigCommand
         return true;
     }
 
-    private static bool CheckAccessFile(IMessages messages, LoadedConfiguration configuration)
+    /// <summary>Reports the warnings and errors of the access file. Returns false if there are errors.</summary>
+    public static bool CheckAccessFile(IMessages messages, LoadedConfiguration configuration)
     {
         if (configuration.Options.AccessFile is not { } path || configuration.OutOfReach.Contains("access.file"))
         {
@@ -196,66 +158,43 @@ internal static class ConfigCommand
         return true;
     }
 
-    private static Command Check(Terminal terminal)
+    private static void Check(CommandRun run)
     {
-        Command check = new("check", "Lists all errors in the settings and in the files that they name.") { s_fileArgument };
-        AddServeOptions(check);
-        check.SetAction(parsed =>
+        var (terminal, parsed) = (run.Terminal, run.Parsed);
+        WarnOfUnreadFile(terminal, parsed);
+        if (parsed.Tokens[^1].Value == parsed.CommandResult.Command.Name && File.Exists(FileOfPackage))
         {
-            WarnOfUnreadFile(terminal, parsed);
-            if (parsed.Tokens[^1].Value == check.Name && File.Exists(FileOfPackage))
-            {
-                terminal.Messages.Warn([$"{FileOfPackage} is not read: to check the settings of the service, name that file"]);
-            }
+            terminal.Messages.Warn([$"{FileOfPackage} is not read: to check the settings of the service, name that file"]);
+        }
 
-            if (LoadAsUnit(terminal, parsed) is not { } configuration)
-            {
-                return ExitCode.BadConfiguration;
-            }
+        var configuration = LoadAsUnit(terminal, parsed);
+        terminal.Messages.Inform(configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
+            $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
+                + "a credential of systemd is available only inside the unit"));
+        var (options, errors) = (configuration.Options, new List<string>());
+        var engine = EngineChoice.For(options, TimeProvider.System);
+        if (ListingOption.LacksSecret(parsed, options, engine))
+        {
+            errors = ListingOption.FindObstacle(parsed, options.ListingKeyFile, engine) is { } obstacle ? [obstacle] : [];
+            options.ListingKeyFile = null; // the start creates it
+        }
 
-            terminal.Messages.Inform(configuration.OutOfReach.Order(StringComparer.Ordinal).Select(setting =>
-                $"not checked: {configuration.SourceOf(setting).Place}: {setting}: "
-                    + "a credential of systemd is available only inside the unit"));
-            var (options, errors) = (configuration.Options, new List<string>());
-            var engine = EngineChoice.For(options, TimeProvider.System);
-            if (ListingOption.LacksSecret(parsed, options, engine))
-            {
-                errors = ListingOption.FindObstacle(parsed, options.ListingKeyFile, engine) is { } obstacle ? [obstacle] : [];
-                options.ListingKeyFile = null; // the start creates it
-            }
+        errors.AddRange(StartFiles.Check(configuration, engine));
+        terminal.Messages.ListErrors(errors);
+        if (!CheckAccessFile(terminal.Messages, configuration) || errors.Count > 0)
+        {
+            throw CommandFailedException.BadConfiguration();
+        }
 
-            errors.AddRange(StartFiles.Check(configuration, engine));
-            terminal.Messages.ListErrors(errors);
-            if (!CheckAccessFile(terminal.Messages, configuration) || errors.Count > 0)
-            {
-                return ExitCode.BadConfiguration;
-            }
-
-            var exception = configuration.OutOfReach.Count == 0 ? "" : ", apart from what was not checked";
-            terminal.Output.MarkupLineInterpolated($"{FileOf(parsed) ?? "built-in"}: [green]ok[/]{exception}");
-            return ExitCode.Success;
-        });
-        return check;
+        var exception = configuration.OutOfReach.Count == 0 ? "" : ", apart from what was not checked";
+        terminal.Output.MarkupLineInterpolated($"{FileOf(parsed) ?? "built-in"}: [green]ok[/]{exception}");
     }
 
-    private static Command Show(Terminal terminal)
+    private static void Show(CommandRun run)
     {
-        Command show = new("show", "Shows every setting in force and where it comes from; secrets are masked.") { s_fileArgument };
-        AddServeOptions(show);
-        show.SetAction(parsed =>
+        foreach (var (setting, comment) in LoadAsUnit(run.Terminal, run.Parsed).Show())
         {
-            if (LoadAsUnit(terminal, parsed) is not { } configuration)
-            {
-                return ExitCode.BadConfiguration;
-            }
-
-            foreach (var (setting, comment) in configuration.Show())
-            {
-                terminal.Output.MarkupLineInterpolated($"{setting}[grey]{comment}[/]");
-            }
-
-            return ExitCode.Success;
-        });
-        return show;
+            run.Terminal.Output.MarkupLineInterpolated($"{setting}[grey]{comment}[/]");
+        }
     }
 }

@@ -3,178 +3,174 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Admin;
 using Holdfast.Frameworks;
-using Spectre.Console;
+using static Holdfast.Cli.SessionsCommands;
+using static Holdfast.Cli.Symbols;
 
 namespace Holdfast.Cli;
 
 /// <summary><c>holdfast sessions end</c>: ends one session, or all that a search finds.</summary>
 internal static partial class EndCommand
 {
-    public const string Name = "end";
+    public const int MaxPasses = 4;
 
-    /// <inheritdoc cref="WhyCommand.Usage"/>
-    public const string Usage =
-        "sessions end takes one key or cookie, or a text after --attribute, --user, --starting-with or --containing, each in quotes. See 'holdfast sessions end --help'.";
+    /// <summary>A search for a text or an attribute looks for the sessions of one user, who seldom has more devices than this.</summary>
+    private const int MaxSessionsOfOneUser = 10;
 
-    public static Command Create(Terminal terminal)
-    {
-        Argument<string?> key = new("KEY")
-        {
-            Description = "A key, or one cookie. Without a key or a search, the command reads standard input.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var keyPrefix = TextOption("--key-prefix", WhyCommand.KeyPrefixDescription);
-        var prefix = TextOption("--starting-with", "Searches for all keys that begin with this. Needs listing.");
-        var containing = TextOption(
-            "--containing",
-            @"Searches for all strings and hashes that contain this. Write a byte as \xHH. Needs listing."
+    /// <summary>A script can have a terminal that nobody watches, as with <c>ssh -t</c>. It must not hang for ever.</summary>
+    private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(2);
+
+    private static readonly Argument<string?> s_key = Optional(
+        "KEY",
+        "A key, or one cookie. Without a key or a search, the command reads standard input."
+    );
+    private static readonly Option<string?> s_attribute = Valued(
+        "--attribute",
+        "NAME=VALUE",
+        "Searches for sessions with this value in the field NAME. user=17 finds the user with the id 17. Needs listing."
+    );
+    private static readonly Option<string?> s_prefix = Valued(
+        "--starting-with",
+        "TEXT",
+        "Searches for all keys that begin with this. Needs listing."
+    );
+    private static readonly Option<string?> s_containing = Valued(
+        "--containing",
+        "TEXT",
+        @"Searches for all strings and hashes that contain this. Write a byte as \xHH. Needs listing."
+    );
+    private static readonly Option<bool> s_ends = Flag(
+        "--yes",
+        "Ends the sessions, instead of only counting them. If they are many, a terminal still asks you to confirm."
+    );
+
+    public static CommandRow Row =>
+        new(
+            "end",
+            "Ends one session, a user's sessions, or all that match a search.",
+            Reach.Socket,
+            [s_key, KeyPrefix, s_attribute, s_prefix, s_containing, User, Site, Database, s_ends],
+            EndAsync
         );
-        Option<string?> attribute = new("--attribute")
-        {
-            Description =
-                "Searches for sessions with this value in the field NAME. user=17 finds the user with the id 17. Needs listing.",
-            HelpName = "NAME=VALUE",
-        };
-        UserOptions user = new();
-        var database = SessionsCommand.DatabaseOption();
-        Option<bool> yes = new("--yes")
-        {
-            Description =
-                "Ends the sessions, instead of only counting them. If they are many, a terminal still asks you to confirm.",
-        };
-        Command end = new(Name, "Ends one session, a user's sessions, or all that match a search.")
-        {
-            key,
-            keyPrefix,
-            attribute,
-            prefix,
-            containing,
-            user.User,
-            user.Site,
-            database,
-            yes,
-        };
-        return AdminListener.Attach(terminal, end, changes: true, async (listener, parsed, cancellation) =>
-        {
-            var text = parsed.GetValue(containing) is { } written ? Unescape(written) : null;
-            EndRequest request = new(
-                parsed.GetValue(key),
-                parsed.GetValue(keyPrefix),
-                parsed.GetValue(prefix),
-                text,
-                parsed.GetValue(database),
-                parsed.GetValue(yes)
-            )
-            {
-                Attribute = parsed.GetValue(attribute),
-                User = parsed.GetValue(user.User),
-                Site = parsed.GetValue(user.Site),
-            };
-            try
-            {
-                if (request is { IsSearch: false, Key: null, User: null, Site: null })
-                {
-                    request = request with { Key = await WhyCommand.ReadKeyAsync(terminal, cancellation) };
-                }
 
-                if (request.FindMistake() is { } mistake)
-                {
-                    return terminal.Fail(mistake, ExitCode.Failure);
-                }
-
-                EndQuestion question = new(terminal, request);
-                var found = question.MayBeAsked
-                    ? await RunAsync(terminal, listener, request with { Ends = false }, cancellation)
-                    : null;
-                if (found is not null && await question.FindObjectionAsync(found, cancellation) is { } objection)
-                {
-                    return terminal.Fail(objection, ExitCode.Failure);
-                }
-
-                var (total, mayHaveMissed) = await EndPasses.RunAsync(request, pass =>
-                {
-                    if (pass > 1)
-                    {
-                        terminal.Error.WriteLine("searching again, in case a session has got a new id meanwhile");
-                    }
-
-                    return RunAsync(terminal, listener, request, cancellation);
-                });
-                return Report(terminal, request, total, mayHaveMissed);
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                return terminal.Fail("stopped, so matching sessions may be left.", ExitCode.Failure);
-            }
-        });
-
-        static Option<string?> TextOption(string name, string description) =>
-            new(name) { Description = description, HelpName = "TEXT" };
-    }
-
-    private static async Task<EndStep> RunAsync(
-        Terminal terminal,
-        AdminListener listener,
+    /// <summary>Repeats a search until it finds no session. One pass can miss a session that gets a new id meanwhile.</summary>
+    /// <returns>The result of all passes, and whether the last one still found sessions.</returns>
+    /// <param name="search">Runs one pass, whose number it gets, from 1.</param>
+    internal static async Task<(EndStep Total, bool MayHaveMissed)> RepeatAsync(
         EndRequest request,
-        CancellationToken cancellation
+        Func<int, Task<EndStep>> search
     )
     {
-        var (types, total) = (AdminJson.Default, new EndStep(0, 0, 0, 0, Next: null, StopsSaves: true));
-        while (true)
+        var total = await search(1);
+
+        // A search by prefix alone would go on ending the new logins of everybody.
+        var mayHaveMissed = request is { Ends: true, ReadsValues: true } && total.Matched > 0;
+        for (var pass = 2; mayHaveMissed && pass <= MaxPasses; pass++)
         {
-            var step = await AdminClient.PostAsync(
-                listener,
-                EndEndpoint.Path,
-                request with
-                {
-                    From = total.Next,
-                },
-                types.EndRequest,
-                types.EndStep,
-                cancellation,
-                Timeout.InfiniteTimeSpan
-            );
-            total = new(
-                total.Searched + step.Searched,
-                total.Matched + step.Matched,
-                total.Unlisted + step.Unlisted,
-                total.Unreadable + step.Unreadable,
-                step.Next,
-                total.StopsSaves && step.StopsSaves
-            )
+            var next = await search(pass);
+            mayHaveMissed = next.Matched > 0;
+            total = total with
             {
-                Examined = total.Examined + step.Examined,
-                Unjudged = total.Unjudged + step.Unjudged,
-                FrameworksWithoutKeys = total.FrameworksWithoutKeys is { } earlier
-                    ? [.. earlier.Intersect(step.FrameworksWithoutKeys ?? [])]
-                    : step.FrameworksWithoutKeys,
+                Matched = total.Matched + next.Matched,
+                Unlisted = Math.Max(total.Unlisted, next.Unlisted),
+                Unreadable = Math.Max(total.Unreadable, next.Unreadable),
+                Unjudged = Math.Max(total.Unjudged, next.Unjudged),
+                StopsSaves = total.StopsSaves && next.StopsSaves,
             };
-            if (total.Next is null)
+        }
+
+        return (total, mayHaveMissed);
+    }
+
+    private static async Task EndAsync(CommandRun run)
+    {
+        run.IfInterrupted("stopped, so matching sessions may be left.");
+        var text = run.Get(s_containing) is { } written ? Unescape(written) : null;
+        EndRequest request = new(run.Get(s_key), run.Get(KeyPrefix), run.Get(s_prefix), text, run.Get(Database), run.Get(s_ends))
+        {
+            Attribute = run.Get(s_attribute),
+            User = run.Get(User),
+            Site = run.Get(Site),
+        };
+        if (request is { IsSearch: false, Key: null, User: null, Site: null })
+        {
+            request = request with { Key = await ReadKeyAsync(run) };
+        }
+
+        CommandFailedException.ThrowIfAny(request.FindMistake());
+        if (request is { IsSearch: true, Ends: true } && run.Terminal.CanAsk)
+        {
+            await ConfirmManyAsync(run, request, await SearchAsync(run, request with { Ends = false }));
+        }
+
+        var (total, mayHaveMissed) = await RepeatAsync(request, pass =>
+        {
+            if (pass > 1)
             {
-                return total;
+                run.Remark("searching again, in case a session has got a new id meanwhile");
             }
 
-            terminal.Error.WriteLine($"so far: {Describe(request, total)}");
+            return SearchAsync(run, request);
+        });
+        Conclude(run, request, total, mayHaveMissed);
+    }
+
+    /// <summary>Lets the operator confirm the number before a search ends many sessions.</summary>
+    /// <param name="found">The result of the same search, which has only counted.</param>
+    private static async Task ConfirmManyAsync(CommandRun run, EndRequest request, EndStep found)
+    {
+        const string NothingEnded = "no session was ended.";
+        if (found.Matched <= (request.ReadsValues ? MaxSessionsOfOneUser : 1))
+        {
+            return;
+        }
+
+        var advice = request.ReadsValues ? "" : "To end only the session of one cookie, use --key-prefix instead.\n";
+        var question =
+            $"This ends {found.Matched:N0} sessions among {ListingFindings.Keys(found.Searched)}.\n{advice}"
+            + "Their users are logged out, and this cannot be undone.";
+        try
+        {
+            var answer = run.Terminal.ConfirmAsync(question, run.Cancellation);
+            var isConfirmed = await answer.WaitAsync(s_answerTimeout, TimeProvider.System, run.Cancellation);
+            CommandFailedException.ThrowIfAny(isConfirmed ? null : NothingEnded);
+        }
+        catch (Exception unanswered) when (unanswered is OperationCanceledException or TimeoutException)
+        {
+            run.Remark("");
+            var late =
+                $" No answer came for {s_answerTimeout.TotalMinutes} minutes. In a script, add </dev/null to skip the question.";
+            throw new CommandFailedException(NothingEnded + (unanswered is TimeoutException ? late : ""));
         }
     }
 
-    /// <summary>A script must not take a miss or an incomplete search for a logout.</summary>
-    private static int Report(Terminal terminal, EndRequest request, EndStep total, bool mayHaveMissed)
+    /// <summary>Runs one pass. The server answers after each step of it.</summary>
+    private static async Task<EndStep> SearchAsync(CommandRun run, EndRequest request)
     {
-        terminal.Output.WriteLine(
-            Describe(request, total) + (request.Ends || total.Matched == 0 ? "" : ". Nothing was ended: add --yes")
-        );
+        var total = await run.AskAsync(AdminApi.End, request);
+        while (total.Next is { } next)
+        {
+            run.Remark($"so far: {Describe(request, total)}");
+            total = total.Add(await run.AskAsync(AdminApi.End, request with { From = next }));
+        }
+
+        return total;
+    }
+
+    /// <summary>A script must not take a miss or an incomplete search for a logout.</summary>
+    private static void Conclude(CommandRun run, EndRequest request, EndStep total, bool mayHaveMissed)
+    {
+        run.Print(Describe(request, total) + (request.Ends || total.Matched == 0 ? "" : ". Nothing was ended: add --yes"));
         if (!total.StopsSaves)
         {
-            terminal.Error.WriteLine(
-                "warning: on this storage, a page that is under way can save such a key again. Add their prefix to sessions.final_logout_prefixes."
+            run.Warn(
+                "on this storage, a page that is under way can save such a key again. Add their prefix to sessions.final_logout_prefixes."
             );
         }
 
         string?[] gaps =
         [
             mayHaveMissed
-                ? $"each of {EndPasses.MaxPasses} searches has found more sessions. Stop the user from logging in, and run the command again."
+                ? $"each of {MaxPasses} searches has found more sessions. Stop the user from logging in, and run the command again."
                 : null,
             total.Unlisted == 0
                 ? null
@@ -206,9 +202,7 @@ internal static partial class EndCommand
             : LoginKeys.FindInCookies(request.Key!) is [_] ? "this login has already ended. 'holdfast sessions why' says when."
             : "no live session has this key. Give only the session's cookie, add --key-prefix, use --user, or see 'holdfast sessions why'.",
         ];
-        return string.Join('\n', gaps.OfType<string>()) is [_, ..] problem
-            ? terminal.Fail(problem, ExitCode.Failure)
-            : ExitCode.Success;
+        CommandFailedException.ThrowIfAny(string.Join('\n', gaps.OfType<string>()) is [_, ..] problems ? problems : null);
     }
 
     private static string Describe(EndRequest request, EndStep total) =>

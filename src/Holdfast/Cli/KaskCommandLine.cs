@@ -14,7 +14,7 @@ internal static class KaskCommandLine
         (arguments is [var joined] ? joined.Split('=', 2) : arguments) is ["--config" or "-config", [_, ..] file] ? file : null;
 
     public static ParseResult Parse(Terminal terminal, string file) =>
-        ServeCommand.Create(terminal, replacesKask: true).Parse([$"--config={file}"]);
+        ServeCommand.Row(replacesKask: true).ToCommand(terminal).Parse([$"--config={file}"]);
 
     /// <summary>Sets what differs from <c>serve</c>.</summary>
     public static void Apply(LoadedConfiguration configuration)

@@ -8,12 +8,17 @@ namespace Holdfast.Cli;
 internal static class ProgressDisplay
 {
     /// <summary>For a copy of bytes.</summary>
-    public static Task ShowAsync(Terminal terminal, string what, Func<Action<CopyProgress>, Task> copy) =>
+    public static Task<T> ShowAsync<T>(Terminal terminal, string what, Func<Action<CopyProgress>, Task<T>> copy) =>
         ShowAsync(terminal, what, ShortSize.Format, report => copy(progress => report(progress.BytesDone, progress.BytesTotal)));
 
     /// <param name="amount">Puts the total into words.</param>
     /// <param name="copy">Reports what is done, and the total.</param>
-    public static Task ShowAsync(Terminal terminal, string what, Func<long, string> amount, Func<Action<long, long>, Task> copy)
+    public static Task<T> ShowAsync<T>(
+        Terminal terminal,
+        string what,
+        Func<long, string> amount,
+        Func<Action<long, long>, Task<T>> copy
+    )
     {
         var capabilities = terminal.Screen.Profile.Capabilities;
         if (!terminal.IsOutputWatched || !capabilities.Ansi)
@@ -39,11 +44,11 @@ internal static class ProgressDisplay
         };
     }
 
-    private static Task ShowBarAsync(
+    private static Task<T> ShowBarAsync<T>(
         IAnsiConsole screen,
         string what,
         Func<long, string> amount,
-        Func<Action<long, long>, Task> copy
+        Func<Action<long, long>, Task<T>> copy
     ) =>
         screen
             .Progress()

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Proxying;
@@ -9,30 +8,25 @@ namespace Holdfast.Cli;
 /// <summary><c>holdfast proxy</c>: stands between an application and its instances, until the process is stopped.</summary>
 internal static class ProxyCommand
 {
-    public static Command Create(Terminal terminal)
-    {
-        Command proxy = new(
+    public static CommandRow Row =>
+        new(
             "proxy",
-            "Runs a proxy that keeps the connections of Redis clients open while an instance restarts or fails."
+            "Runs a proxy that keeps the connections of Redis clients open while an instance restarts or fails.",
+            Reach.None,
+            [ConfigCommand.FileOption, SettingOption.Redis.Option, SettingOption.To.Option],
+            RunAsync
         );
-        proxy.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, cancellation));
-        return ConfigCommand.AddOptions(proxy, [SettingOption.Redis, SettingOption.To]);
-    }
 
-    private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, CancellationToken cancellation)
+    private static async Task RunAsync(CommandRun run)
     {
+        var (terminal, parsed, cancellation) = (run.Terminal, run.Parsed, run.Cancellation);
         StoredSockets.TakeOver();
-        if (ConfigCommand.Load(terminal, parsed, use: ConfigurationUse.Serve) is not { Options: var options })
-        {
-            return ExitCode.BadConfiguration;
-        }
-
+        var options = run.LoadConfiguration(ConfigurationUse.Serve).Options;
         if (!options.Proxy.IsSet)
         {
             const string Example = "holdfast proxy --redis 6379 --to store1:6379,store2:6379";
-            return terminal.Fail(
-                $"the proxy needs its instances in --to or proxy.to, as in '{Example}'.",
-                ExitCode.BadConfiguration
+            throw CommandFailedException.BadConfiguration(
+                $"the proxy needs its instances in --to or proxy.to, as in '{Example}'."
             );
         }
 
@@ -52,13 +46,13 @@ internal static class ProxyCommand
         catch (Exception failure) when (StartupErrors.Explain(failure, options) is { } explanation)
         {
             await (server?.DisposeAsync() ?? default);
-            return await StartupErrors.FailAsync(terminal.Messages, explanation, TimeProvider.System);
+            run.ExitCode = await StartupErrors.FailAsync(terminal.Messages, explanation, TimeProvider.System);
+            return;
         }
 
         await using var started = server;
         PrintWelcome(terminal.Error, started, options);
         await started.LeaveAsync(drain: await signals.FirstAsync(cancellation), signals.ForceStop);
-        return ExitCode.Success;
     }
 
     private static void PrintWelcome(IAnsiConsole console, ProxyServer server, HoldfastOptions options)

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using System.Net;
-using Holdfast.Admin;
 using Holdfast.Configuration;
 using Holdfast.Engines;
 using Holdfast.Hosting;
-using Holdfast.Protocols.Http;
 using Holdfast.Storage.Systems;
 using Spectre.Console;
 
@@ -16,12 +14,9 @@ internal static class ServeCommand
     private const string Password = "PASSWORD";
 
     /// <param name="replacesKask">True for <see cref="KaskCommandLine"/>.</param>
-    public static Command Create(Terminal terminal, bool replacesKask = false)
-    {
-        Command serve = new("serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.");
-        serve.SetAction((parsed, cancellation) => RunAsync(terminal, parsed, replacesKask, cancellation));
-        return ConfigCommand.AddServeOptions(serve);
-    }
+    public static CommandRow Row(bool replacesKask) => new(
+        "serve", "Serves sessions until it is told to stop (SIGTERM or Ctrl+C). With --port 0, it takes any free port.", Reach.None,
+        [.. ConfigCommand.ServeOptions], async run => run.ExitCode = await RunAsync(run.Terminal, run.Parsed, replacesKask, run.Cancellation));
 
     private static async Task<int> RunAsync(Terminal terminal, ParseResult parsed, bool replacesKask, CancellationToken cancellation)
     {
@@ -36,7 +31,7 @@ internal static class ServeCommand
         }
 
         var messages = replacesKask ? JsonMessages.TakeOver(terminal, options.Service.ServiceName, clock) : terminal.Messages;
-        if (!ConfigCommand.CheckToServe(messages, configuration))
+        if (!ConfigCommand.CheckAccessFile(messages, ConfigCommand.Demand(messages, configuration, ConfigurationUse.Serve)))
         {
             return ExitCode.BadConfiguration;
         }
@@ -75,8 +70,7 @@ internal static class ServeCommand
             options.Service.IsLogText = file is null && terminal.IsOutputWatched;
 
             // The constructor resolves names and reads certificates. StartAsync binds the ports and opens the store.
-            AdminEndpoint[] actions = [BackupEndpoint.Create(engine), .. CoordinatorEndpoints.Create(engine)];
-            server = new HoldfastServer(options, engine, clock, actions, readConfiguration: () => ConfigCommand.Read(parsed));
+            server = new HoldfastServer(options, engine, clock, readConfiguration: () => ConfigCommand.Read(parsed));
             signals.Reload = server.Reload;
             await server.StartAsync(cancellation);
         }

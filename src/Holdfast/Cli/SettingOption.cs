@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Holdfast.Cli.Symbols;
 
 namespace Holdfast.Cli;
 
@@ -10,59 +11,41 @@ namespace Holdfast.Cli;
 /// <param name="Path">The setting.</param>
 internal sealed record SettingOption(string Path, Option<string?> Option)
 {
-    public static SettingOption Port { get; } =
-        new("listen_port", new("--port", "-p") { Description = "The server's HTTP port.", HelpName = "PORT" });
+    public static SettingOption Port { get; } = new("listen_port", Valued("--port", "PORT", "The server's HTTP port.", "-p"));
 
     public static SettingOption Listen { get; } =
-        new(
-            "listen_address",
-            new("--listen", "-l") { Description = "The address for HTTP; 0.0.0.0 for all addresses.", HelpName = "ADDRESS" }
-        );
+        new("listen_address", Valued("--listen", "ADDRESS", "The address for HTTP; 0.0.0.0 for all addresses.", "-l"));
 
     public static SettingOption Data { get; } =
-        new(
-            "storage.embedded.path",
-            new("--data", "-d") { Description = "The folder of the embedded store.", HelpName = "FOLDER" }
-        );
+        new("storage.embedded.path", Valued("--data", "FOLDER", "The folder of the embedded store.", "-d"));
 
     public static SettingOption Postgres { get; } =
         new(
             "postgres.url",
-            new("--postgres")
-            {
-                Description = "Keeps sessions in PostgreSQL, such as postgres://holdfast@db1,db2/sessions.",
-                HelpName = "URL",
-            }
+            Valued("--postgres", "URL", "Keeps sessions in PostgreSQL, such as postgres://holdfast@db1,db2/sessions.")
         );
 
     public static SettingOption Redis { get; } =
         new(
             "redis.listen_port",
-            new("--redis", "-r")
-            {
-                Description = "Serves Redis clients on this port, or on a Unix socket with this path.",
-                HelpName = "[ADDRESS:]PORT|PATH",
-            }
+            Valued(
+                "--redis",
+                "[ADDRESS:]PORT|PATH",
+                "Serves Redis clients on this port, or on a Unix socket with this path.",
+                "-r"
+            )
         );
 
     public static SettingOption From { get; } =
         new(
             "move.from",
-            new("--from")
-            {
-                Description = "Moves the sessions in from this Redis, Valkey or Holdfast, such as redis://old:6379.",
-                HelpName = "URL",
-            }
+            Valued("--from", "URL", "Moves the sessions in from this Redis, Valkey or Holdfast, such as redis://old:6379.")
         );
 
     public static SettingOption Http { get; } =
         new(
             "http.enabled",
-            new("--http")
-            {
-                Description = "With on, HTTP serves sessions beside --redis too. With off, the HTTP port stays closed.",
-                HelpName = "on|off",
-            }
+            Valued("--http", "on|off", "With on, HTTP serves sessions beside --redis too. With off, the HTTP port stays closed.")
         );
 
     public static SettingOption Framework { get; } =
@@ -82,11 +65,11 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
     public static SettingOption To { get; } =
         new(
             "proxy.to",
-            new("--to")
-            {
-                Description = "The instances, with their Redis ports. If a host name has several addresses, all are used.",
-                HelpName = "HOST:PORT,…",
-            }
+            Valued(
+                "--to",
+                "HOST:PORT,…",
+                "The instances, with their Redis ports. If a host name has several addresses, all are used."
+            )
         );
 
     /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>

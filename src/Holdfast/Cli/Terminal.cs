@@ -1,6 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Spectre.Console;
 
 namespace Holdfast.Cli;
@@ -77,12 +75,6 @@ internal sealed class Terminal
 
     /// <summary>Prints why a command waits.</summary>
     public void ReportWaiting(string reason) => Error.MarkupLineInterpolated($"[grey]waiting:[/] {reason}");
-
-    /// <summary>Prints a result for programs.</summary>
-    public void WriteJson<T>(T result, JsonTypeInfo<T> type) => Output.Profile.Out.Writer.WriteLine(JsonSerializer.Serialize(result, type));
-
-    public static Table CreateTable(params IEnumerable<string> titles) =>
-        new Table().Border(TableBorder.Simple).AddColumns([.. titles.Select(title => new TableColumn(title).NoWrap())]);
 
     /// <summary>Waits, and returns true at once if the user types <c>q</c>.</summary>
     public static async Task<bool> IsQuitTypedAsync(TimeSpan wait, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Admin;
 using Holdfast.Engines;
 using Holdfast.Protocols.Http;
@@ -8,14 +9,14 @@ namespace Holdfast.Hosting;
 /// <summary>Connects the paths of HTTP with the parts of an <see cref="Instance"/>.</summary>
 internal sealed class HttpRoutes(Front front, Instance instance)
 {
-    /// <param name="ofEngine">Further endpoints of the admin listener.</param>
-    public HttpRouter CreateRouter(IEnumerable<AdminEndpoint> ofEngine) =>
+    /// <param name="more">Further endpoints of the admin listener.</param>
+    public HttpRouter CreateRouter(IEnumerable<AdminEndpoint> more) =>
         new(
             front.Options.Service,
             front.Options.Admin.Only,
             instance.Doors.Http,
             ListOperatorPaths(),
-            Guard(ofEngine.Concat(ListStatusEndpoints()).Concat(ListActions())),
+            Guard(more.Concat(ListAdminEndpoints())),
             front.Listeners.IsAdmin,
             instance.Doors.Sessions.Refusals,
             front.Logger
@@ -43,7 +44,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         return endpoints.Select(rightInstance.Protect).Select(rightCaller.Protect);
     }
 
-    private IEnumerable<AdminEndpoint> ListStatusEndpoints()
+    private StatusReader CreateStatusReader()
     {
         var folder = front.Engine.Capabilities.DataFolder?.Folder;
         List<Finding> ofStart =
@@ -51,7 +52,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             .. FolderFindings.Read(folder),
             .. instance.Secrets is null ? [] : SecretFindings.OfFiles(front.Options, folder),
         ];
-        StatusReader reader = new(
+        return new(
             front.Engine,
             instance.Doors.Sessions,
             instance.Users,
@@ -71,30 +72,46 @@ internal sealed class HttpRoutes(Front front, Instance instance)
                     .Files.Findings.Concat(AccessFindings.Of(front.Access is { AdmitsNobody: true }, front.Options))
                     .Concat(ofStart),
         };
-        return StatusEndpoints.Create(reader, DescribeInstance, DescribeRequests, front.Depooling, front.Time, front.Logger);
     }
 
-    private IEnumerable<AdminEndpoint> ListActions()
+    /// <summary>Gives each row of <see cref="AdminApi"/> its method.</summary>
+    private IEnumerable<AdminEndpoint> ListAdminEndpoints()
     {
-        var (sessions, mover) = (instance.Doors.Sessions, instance.Mover);
-        var restored = front.Engine.Capabilities.RestoredStorage;
+        var (sessions, users, mover) = (instance.Doors.Sessions, instance.Users, instance.Mover);
+        var (status, restored) = (CreateStatusReader(), front.Engine.Capabilities.RestoredStorage);
+        var secretProblem = StorageSecret.Read(front.Options.SecretFile, dataFolder: null).Problem;
+        KeyEndpoints keys = new(sessions, instance.Names, instance.Secrets, secretProblem);
+        MaintenanceEndpoints maintenance = new(front.Depooling, front.Time, front.Logger);
+        MoveEndpoints move = new(mover);
         return
         [
-            .. SessionsEndpoints.Create(sessions, instance.Users, instance.Counter, mover, restored),
-            .. MoveEndpoints.Create(mover),
-            AcceptStorageEndpoint.Create(instance.Store, restored, sessions.Logger),
-            DropLockedEndpoint.Create(
-                sessions,
-                instance.Secrets,
-                StorageSecret.Read(front.Options.SecretFile, dataFolder: null).Problem
+            AdminApi.Status.Serve(request => status.ReadAsync(DescribeInstance(), request.HttpContext.RequestAborted)),
+            AdminApi.Requests.Serve(DescribeRequests),
+            AdminApi.CountSessions.Serve(_ => instance.Counter.CountAsync()),
+            AdminApi.Why.Serve(new WhyEndpoint(sessions, users).TellAsync),
+            AdminApi.End.Serve((request, token) => new EndEndpoint(sessions, users, mover, request, token).RunAsync()),
+            AdminApi.EndAll.Serve(request => new EndAllEndpoint(sessions, restored).EndAllAsync(request, mover.Describe())),
+            AdminApi.ExpireUnlisted.Serve(request =>
+                keys.ExpireUnlistedAsync(request, (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities)
             ),
-            ExpireUnlistedEndpoint.Create(
-                sessions,
-                () => (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities,
-                instance.Names
-            ),
-            .. PageEndpoints.Create(StatusEndpoints.StatusPath, instance.History, front.Host.Events),
+            AdminApi.DropLocked.Serve(keys.DropLockedAsync),
+            AdminApi.Move.Serve(mover.Describe),
+            AdminApi.MoveOut.Serve(move.MoveOutAsync),
+            AdminApi.FinishMove.Serve(move.FinishAsync),
+            AdminApi.AbandonMove.Serve(_ => move.AbandonAsync()),
+            AdminApi.Pool.Serve(maintenance.PoolAsync),
+            AdminApi.AcceptStorage.Serve(_ => maintenance.AcceptStorageAsync(instance.Store, restored)),
+            BackupEndpoint.Create(front.Engine),
+            .. CoordinatorEndpoints.Create(front.Engine),
+            .. PageEndpoints.Create(AdminApi.Status, instance.History, front.Host.Events, DescribeTables),
         ];
+    }
+
+    private Report DescribeTables()
+    {
+        var requests = DescribeRequests();
+        List<Usage> usage = [.. instance.Clients.ReadPasswords(), .. front.Listeners.ReadUsage()];
+        return new StatusReport(front.Time.GetUtcNow()).OfPage(requests.Prefixes, requests.Writers, usage);
     }
 
     private InstanceView DescribeInstance() =>

@@ -10,17 +10,8 @@ internal sealed class ProxyEndpoints
 
     /// <param name="listenAddress">Of the admin port.</param>
     /// <param name="isDraining">Only that makes a proxy unready. All proxies share the instances, so their state would take out all pods at once.</param>
-    public ProxyEndpoints(
-        string listenAddress,
-        RequestDelegate scrape,
-        Func<ProxyStatus> readStatus,
-        IEnumerable<AdminEndpoint> page,
-        Func<bool> isDraining
-    )
+    public ProxyEndpoints(string listenAddress, RequestDelegate scrape, IEnumerable<AdminEndpoint> admin, Func<bool> isDraining)
     {
-        AdminEndpoint status = new(HttpMethods.Get, ProxyStatus.Path, context =>
-            AdminHttp.AnswerAsync(context, readStatus(), ProxyJson.Default.ProxyStatus)
-        );
         _byPath = new()
         {
             ["/healthz"] = context => SayAsync(context, StatusCodes.Status200OK, "alive"),
@@ -31,7 +22,7 @@ internal sealed class ProxyEndpoints
             ["/metrics"] = scrape,
         };
         AdminGuard guard = new(listenAddress, isSocket: _ => false);
-        foreach (var endpoint in page.Prepend(status))
+        foreach (var endpoint in admin)
         {
             _byPath[endpoint.Path] = guard.Protect(endpoint).HandleAsync;
         }
@@ -39,16 +30,11 @@ internal sealed class ProxyEndpoints
 
     public Task HandleAsync(HttpContext context) =>
         context.Request.IsHttps && context.Request.Path != "/metrics"
-            ? AdminHttp.RefuseAsync(context, new("Not found", StatusCodes.Status404NotFound, "This port has only /metrics."))
+            ? AdminProblem.NotFound("This port has only /metrics.").SendAsync(context)
         : _byPath.TryGetValue(context.Request.Path.Value ?? "", out var handle) ? handle(context)
-        : AdminHttp.RefuseAsync(
-            context,
-            new(
-                "Not found",
-                StatusCodes.Status404NotFound,
-                $"This is the admin port of a proxy. It has only {string.Join(", ", _byPath.Keys)}."
-            )
-        );
+        : AdminProblem
+            .NotFound($"This is the admin port of a proxy. It has only {string.Join(", ", _byPath.Keys)}.")
+            .SendAsync(context);
 
     private static Task SayAsync(HttpContext context, int code, string status)
     {

@@ -90,18 +90,10 @@ internal sealed class ProxyServer : IAsyncDisposable
         ProxyEndpoints endpoints = new(
             _options.Admin.ListenAddress,
             ScrapeEndpoint.Create(_host.Services, isAdmin: _ => true),
-            () =>
-                ProxyStatus.Read(
-                    services,
-                    addresses,
-                    started,
-                    _listeners.FindLockout(),
-                    [.. _files.Findings, .. ReplacedProgram.Find()]
-                ) with
-                {
-                    Ports = _listeners.ForClients.ReadUsage(),
-                },
-            PageEndpoints.Create(ProxyStatus.Path, history, _host.Events),
+            [
+                AdminApi.ProxyStatus.Serve(ReadStatus),
+                .. PageEndpoints.Create(AdminApi.ProxyStatus, history, _host.Events, ReadTables),
+            ],
             () => _isDraining
         );
         _admin.SetResult(endpoints.HandleAsync);
@@ -122,6 +114,19 @@ internal sealed class ProxyServer : IAsyncDisposable
         if (remembered is not null)
         {
             _host.Repeat("storage", TimeSpan.FromSeconds(1), remembered.Save);
+        }
+
+        ProxyStatus ReadStatus()
+        {
+            Finding[] ofFiles = [.. _files.Findings, .. ProxyFindings.OfReplacedProgram()];
+            var status = ProxyStatus.Read(services, addresses, started, _listeners.FindLockout(), ofFiles);
+            return status with { Ports = _listeners.ForClients.ReadUsage() };
+        }
+
+        Report ReadTables()
+        {
+            var status = ReadStatus();
+            return new StatusReport(_time.GetUtcNow()).OfPage(null, status.Writers, [.. status.Passwords, .. status.Ports]);
         }
     }
 

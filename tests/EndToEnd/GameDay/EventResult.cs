@@ -1,5 +1,5 @@
 using Holdfast.Acceptance.GameDay.Users;
-using Holdfast.Proxying;
+using Holdfast.Admin;
 
 namespace Holdfast.Acceptance.GameDay;
 

@@ -314,7 +314,7 @@ public sealed class HealthyStateTests : IAsyncDisposable
         HoldfastProcess.StartAsync(_folder.Combine("data"), environment: [("HOLDFAST__REDIS__LISTEN_PORT", "0"), .. environment]);
 
     private async Task<StatusView> ReadAsync(HoldfastProcess instance) =>
-        (await _http.GetFromJsonAsync(new Uri(instance.Admin, StatusEndpoints.StatusPath), AdminJson.Default.StatusView))!;
+        (await _http.GetFromJsonAsync(new Uri(instance.Admin, AdminApi.Status.Path), AdminJson.Default.StatusView))!;
 
     /// <summary>Waits until the state, the summary and the warnings of both servers match.</summary>
     private Task UntilAsync(string pattern, HoldfastProcess? instance, ProxyProcess? proxy, Func<Task>? meanwhile = null)

@@ -1,3 +1,8 @@
+using System.Text.Json;
+using Holdfast.Access;
+using Holdfast.Admin;
+using Holdfast.Telemetry.Prefixes;
+using Holdfast.Telemetry.Writers;
 using Xunit;
 
 namespace Holdfast.Acceptance.Operations;
@@ -15,13 +20,7 @@ public sealed class StatusPageLayoutTests
             'admin/history/recent': Array(10).fill({ at, seconds: 2, requests: 4321000, errors: 0, p99: 12345.6, hosts: {},
               users: { inUse: 1234, logins: 3, logouts: 2, misses: { expired: 1, deleted: 0, flushed: 7, unknown: 4 } } }),
             'admin/events': [{ at, level: 'Warning', text: '<b>an event</b>', count: 1 }],
-            'admin/requests': { writers: { seconds: 55, hints: ['<b>a hint</b>'], top: [
-              { caller: '<b>shop</b>', client: '192.0.2.1', via: 'proxy', writes: 3000, bytes: 3 * 2 ** 20, newKeys: 7, unknownKeys: 1 },
-              { writes: 1000, bytes: 1000, newKeys: 0, unknownKeys: 1000 },
-            ] }, prefixes: { seconds: 55, top: [
-              { prefix: '<b>enwiki:', requests: 9000, saves: 2000, bytes: 2 ** 21, rewriteShare: 0.5, unchangedShare: 0.25 },
-              { requests: 7, saves: 0, bytes: 0 },
-            ] } },
+            'admin/tables': TABLES,
             'admin/status': {
               health: 'healthy', summary: 'Well.', sessions: { summary: '3 sessions' },
               users: { loss: { cause: 'flush', summary: '<b>lost', since: at, isActive: true }, flushes: [{ summary: '<b>flushed' }] },
@@ -65,6 +64,7 @@ public sealed class StatusPageLayoutTests
             @"by prefix in the last 55 s</h2>.*>&lt;b&gt;enwiki:<.*>9,000<.*>2\.0 MiB<.*>50 %<.*>25 %<.*>others<.*>-<",
             page
         );
+        Assert.Matches("Passwords and ports</h2>.*>&lt;b&gt;line 1 .*>connections: 2<", page);
         Assert.Contains("&lt;b&gt;an event&lt;/b&gt;", page, StringComparison.Ordinal);
         Assert.Contains("<title>healthy – Holdfast on app1</title>", page, StringComparison.Ordinal);
     }
@@ -108,14 +108,31 @@ public sealed class StatusPageLayoutTests
     public async Task A_wrong_clock_or_a_failing_part_leaves_the_rest_of_the_page(string fault, string pattern) =>
         Assert.Matches($"(?s)>HEALTHY<.*{pattern}", await ShowAsync(width: 900, fault));
 
+    private static Report CreateTables()
+    {
+        WriterView[] writers =
+        [
+            new("<b>shop</b>", "192.0.2.1", "proxy", 3000, 3 << 20, NewKeys: 7, UnknownKeys: 1),
+            new(null, null, null, 1000, 1000, NewKeys: 0, UnknownKeys: 1000),
+        ];
+        PrefixView[] prefixes = [new("<b>enwiki:", 9000, 2000, 2 << 20, 0.5, 0.25), new(null, 7, 0, 0, null, null)];
+        Usage[] usage = [new("<b>line 1", Connections: 2, LastUsed: null, LastClient: null)];
+        return new StatusReport(default).OfPage(new(55, prefixes), new(55, writers, ["<b>a hint</b>"]), usage);
+    }
+
     private static async Task<string> ShowAsync(int width, string script = "")
     {
         ForeignProgram.SkipUnlessInstalled(Browser);
         using TemporaryFolder folder = new();
         string source = await File.ReadAllTextAsync(RepositoryRoot.Combine("src", "Holdfast", "Admin", "status.html"));
+        string answers = Answers.Replace(
+            "TABLES",
+            JsonSerializer.Serialize(CreateTables(), AdminJson.Default.Report),
+            StringComparison.Ordinal
+        );
         string file = folder.Write(
             "status.html",
-            source.Replace("<script>", $"{Answers}<script>{script}", StringComparison.Ordinal)
+            source.Replace("<script>", $"{answers}<script>{script}", StringComparison.Ordinal)
         );
 
         string[] options =

@@ -1,4 +1,4 @@
-using Holdfast.Proxying;
+using Holdfast.Admin;
 using Xunit;
 
 namespace Holdfast.Acceptance.Proxying;
@@ -64,7 +64,7 @@ internal sealed class ProxyProcess : IAsyncDisposable
     }
 
     public async Task<ProxyStatus> ReadStatusAsync() =>
-        (await _http.GetFromJsonAsync(new Uri(Admin, ProxyStatus.Path), ProxyJson.Default.ProxyStatus))!;
+        (await _http.GetFromJsonAsync(new Uri(Admin, AdminApi.ProxyStatus.Path), AdminJson.Default.ProxyStatus))!;
 
     public Task UntilAllServeAsync() =>
         Eventually.TrueAsync(

@@ -1,4 +1,4 @@
-using Holdfast.Proxying;
+using Holdfast.Admin;
 using Holdfast.Simulation.Tests.Proxying.World;
 using Xunit;
 

@@ -26,13 +26,7 @@ public sealed class EngineFeatureTests : IAsyncLifetime
         options.Admin.Socket = _folder.Combine("admin.sock");
         options.CanaryInterval = TimeSpan.FromMilliseconds(50);
         ThirdEngine engine = new(new MemoryStore(TimeProvider.System));
-        _server = new HoldfastServer(
-            options,
-            engine,
-            TimeProvider.System,
-            [BackupEndpoint.Create(engine), .. CoordinatorEndpoints.Create(engine)],
-            Stream.Null
-        );
+        _server = new HoldfastServer(options, engine, TimeProvider.System, logOutput: Stream.Null);
         await _server.StartAsync(CancellationToken.None);
         _client = AdminClient.Connect(new AdminListener(null, options.Admin.Socket));
         _client.BaseAddress = new Uri("http://localhost");
@@ -48,7 +42,7 @@ public sealed class EngineFeatureTests : IAsyncLifetime
     [Fact]
     public async Task The_status_has_its_hosts_and_warnings()
     {
-        var status = JsonNode.Parse(await _client.GetStringAsync(StatusEndpoints.StatusPath))!;
+        var status = JsonNode.Parse(await _client.GetStringAsync(AdminApi.Status.Path))!;
 
         Assert.Equal("degraded", (string?)status["health"]);
         Assert.Equal("primary:5432", (string?)status["hosts"]![0]!["address"]);
@@ -70,14 +64,14 @@ public sealed class EngineFeatureTests : IAsyncLifetime
     [InlineData("""{"host": "a", "withdraw": true}""", "a is withdrawn.")]
     public async Task It_answers_whether_a_host_may_stop(string request, string reason)
     {
-        using var answer = await PostAsync(CoordinatorEndpoints.StopPath, request);
+        using var answer = await PostAsync(AdminApi.OkToStop.Path, request);
 
         Assert.Equal(reason, (string?)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["reason"]);
     }
 
     [Theory]
-    [InlineData(BackupEndpoint.Path, "Only the embedded store")]
-    [InlineData(CoordinatorEndpoints.DrainPath, "The test store has no coordinators")]
+    [InlineData("/admin/backup", "Only the embedded store")]
+    [InlineData("/admin/coordinators/drain", "The test store has no coordinators")]
     public async Task A_feature_that_it_lacks_is_refused(string path, string reason)
     {
         using var answer = await PostAsync(path, "{}");

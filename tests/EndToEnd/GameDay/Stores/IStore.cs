@@ -1,6 +1,5 @@
 using Holdfast.Acceptance.GameDay.Users;
 using Holdfast.Admin;
-using Holdfast.Proxying;
 
 namespace Holdfast.Acceptance.GameDay.Stores;
 

@@ -43,7 +43,7 @@ internal sealed class Instance : IAsyncDisposable
     public static async Task<StatusView> ReadStatusAsync(Uri address)
     {
         using HttpClient admin = new();
-        return (await admin.GetFromJsonAsync(new Uri(address, StatusEndpoints.StatusPath), AdminJson.Default.StatusView))!;
+        return (await admin.GetFromJsonAsync(new Uri(address, AdminApi.Status.Path), AdminJson.Default.StatusView))!;
     }
 
     public Task StopAsync() => EndAsync(HoldfastProcess.SigTerm);

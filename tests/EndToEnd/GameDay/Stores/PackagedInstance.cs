@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Holdfast.Acceptance.Proxying;
 using Holdfast.Acceptance.Systemd;
-using Holdfast.Proxying;
+using Holdfast.Admin;
 using Xunit;
 
 namespace Holdfast.Acceptance.GameDay.Stores;

@@ -94,7 +94,7 @@ public sealed class PrefixTests
         );
         Assert.DoesNotMatch(
             string.Join('|', ids.Select(id => id[..8])),
-            metrics + await server.AdminAsync(StatusEndpoints.RequestsPath)
+            metrics + await server.AdminAsync(AdminApi.Requests.Path)
         );
     }
 
@@ -134,7 +134,7 @@ public sealed class PrefixTests
     private static async Task<PrefixReport> ReadAsync(EmbeddedServer server)
     {
         using HttpClient admin = new();
-        var json = await admin.GetStringAsync(new Uri(server.Server.AdminAddress!, StatusEndpoints.RequestsPath));
+        var json = await admin.GetStringAsync(new Uri(server.Server.AdminAddress!, AdminApi.Requests.Path));
         return JsonSerializer.Deserialize(json, AdminJson.Default.RequestReport)!.Prefixes!;
     }
 }

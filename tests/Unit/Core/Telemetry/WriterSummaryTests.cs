@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Admin;
 using Holdfast.Cli;
 using Holdfast.Telemetry.Writers;
 using Microsoft.Extensions.Time.Testing;
@@ -130,12 +131,12 @@ public sealed class WriterSummaryTests
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No });
         console.Profile.Width = 200;
 
-        console.Write(new Rows(WriterTable.Of(new(54.6, rows, ["[a hint]"]))));
+        ReportWriter.Write(console, new Report().AddWriters(new(54.6, rows, ["[a hint]"])));
 
         Assert.Contains("Most writes in the last 55 s", text.ToString(), StringComparison.Ordinal);
         Assert.Matches(@"\[red]a\?\[2J +::1 +redis +5,000 +50 % +2\.0 KiB +\? ", text.ToString());
         Assert.Matches(@"(?s) 7\+ .* - +others +- +2,000 +20 % +1 bytes +0 .*\[a hint]", text.ToString());
-        Assert.Empty(WriterTable.Of(new(60, [], [])));
+        Assert.Empty(new Report().AddWriters(new(60, [], [])).Parts);
     }
 
     private static Writer At(int address, string caller) => new(caller, Via.Http, new IPAddress(address));

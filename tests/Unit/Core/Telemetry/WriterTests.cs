@@ -53,7 +53,7 @@ public sealed class WriterTests
         var report = await ReadAsync(server);
         Assert.Equal([new("wiki", Local, "http", 3, 123, 1, 1), new("shop", Local, "redis", 1, 6, 0, 1)], report.Top);
         Assert.Empty(report.Hints);
-        Assert.DoesNotMatch("secret|token", await server.AdminAsync(StatusEndpoints.RequestsPath));
+        Assert.DoesNotMatch("secret|token", await server.AdminAsync(AdminApi.Requests.Path));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class WriterTests
     private static async Task<WriterReport> ReadAsync(EmbeddedServer server)
     {
         using HttpClient admin = new();
-        var json = await admin.GetStringAsync(new Uri(server.Server.AdminAddress!, StatusEndpoints.RequestsPath));
+        var json = await admin.GetStringAsync(new Uri(server.Server.AdminAddress!, AdminApi.Requests.Path));
         return JsonSerializer.Deserialize(json, AdminJson.Default.RequestReport)!.Writers!;
     }
 }

@@ -28,7 +28,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         options.Storage.Embedded.MinFreeBytes = 0;
         options.SecretFile = _folder.Write("secret", new string('s', 44));
         var engine = EngineChoice.For(options, TimeProvider.System);
-        _server = new HoldfastServer(options, engine, TimeProvider.System, [BackupEndpoint.Create(engine)], Stream.Null);
+        _server = new HoldfastServer(options, engine, TimeProvider.System, logOutput: Stream.Null);
         await _server.StartAsync(CancellationToken.None);
     }
 
@@ -104,7 +104,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
     [InlineData("")]
     public async Task Anything_but_an_absolute_path_is_a_problem(string body)
     {
-        using HttpRequestMessage request = new(HttpMethod.Post, BackupEndpoint.Path)
+        using HttpRequestMessage request = new(HttpMethod.Post, AdminApi.Backup.Path)
         {
             Content = new StringContent(body, Encoding.UTF8, "application/json"),
         };
@@ -139,7 +139,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
         Array.ForEach(answers, answer => answer.Dispose());
     }
 
-    private static HttpRequestMessage Request(Uri server, string directory) => new(HttpMethod.Post, new Uri(server, BackupEndpoint.Path))
+    private static HttpRequestMessage Request(Uri server, string directory) => new(HttpMethod.Post, new Uri(server, AdminApi.Backup.Path))
     {
         Content = new StringContent(new JsonObject { ["directory"] = directory }.ToJsonString(), Encoding.UTF8, "application/json"),
     };

@@ -104,7 +104,7 @@ public sealed class SessionCounterTests : IDisposable
         await _counter.CountAsync();
         Fill(0, 0);
 
-        Assert.Null(await SessionsEndpoints.EndAllAsync(_service, new(Database: null)));
+        await new EndAllEndpoint(_service).EndAllAsync(new(Database: null));
 
         Assert.Equal(0, (await _counter.CountAsync()).Count);
     }

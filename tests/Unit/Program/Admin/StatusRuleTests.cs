@@ -1,11 +1,9 @@
 using Holdfast.Admin;
-using Holdfast.Cli;
 using Holdfast.Engines;
 using Holdfast.Health;
 using Holdfast.Observing;
 using Holdfast.Peers;
 using Holdfast.Proxy.Instances;
-using Holdfast.Proxying;
 using Xunit;
 
 namespace Holdfast.Tests.Admin;
@@ -108,7 +106,10 @@ public sealed class StatusRuleTests
 
         var (health, summary, _) = StatusRule.Decide(PeerFindings.Of([new(s_row, PeerState.Serving), peer]), "");
 
-        Assert.Equal(isReported, health == StatusHealth.Degraded && summary.Contains("upgrade it to 0.7", StringComparison.Ordinal));
+        Assert.Equal(
+            isReported,
+            health == StatusHealth.Degraded && summary.Contains("upgrade it to 0.7", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -149,7 +150,7 @@ public sealed class StatusRuleTests
         ];
 
         Assert.Equal(isHealthy, StatusRule.Decide(PeerFindings.Of(both), "").Health == StatusHealth.Healthy);
-        Assert.Equal(isRedundant, StatusCommand.HasServingPeer([PeerView.Of(both[0], true), PeerView.Of(both[1], false)]));
+        Assert.Equal(isRedundant, PeerView.HasServingPeer([PeerView.Of(both[0], true), PeerView.Of(both[1], false)]));
     }
 
     [Theory]

@@ -45,13 +45,7 @@ public sealed class BackupProgressTests
         var options = TestServer.Options();
         options.Admin.Socket = folder.Combine("admin.sock");
         FailingEngine engine = new();
-        await using HoldfastServer server = new(
-            options,
-            engine,
-            TimeProvider.System,
-            [BackupEndpoint.Create(engine)],
-            Stream.Null
-        );
+        await using HoldfastServer server = new(options, engine, TimeProvider.System, logOutput: Stream.Null);
         await server.StartAsync(CancellationToken.None);
 
         var failure = await Assert.ThrowsAsync<AdminRequestException>(() =>

@@ -52,6 +52,8 @@ public sealed class CommandLinePageTests
             With `--json`, the answer can have these fields, and leaves out the empty ones: `state`, `summary`, `notes`, `database`,
             `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by` and `failedAt`.
 
+            `holdfast top --json` prints the counters since the server's start, and the top prefixes and writers of the last minute. It then exits.
+
             `holdfast --config FILE`, without a command, also starts a server. Kask is started in this way, so Holdfast can
             [replace it in its pods](../operate/replace-kask.md).
 

@@ -17,7 +17,7 @@ public sealed class EndPassesTests
     {
         Queue<int> left = new(matches);
 
-        var result = await EndPasses.RunAsync(s_ofUser, _ => Found(left.Dequeue()));
+        var result = await EndCommand.RepeatAsync(s_ofUser, _ => Found(left.Dequeue()));
 
         Assert.Empty(left);
         Assert.Equal((matches.Sum(), 100, mayHaveMissed), (result.Total.Matched, result.Total.Searched, result.MayHaveMissed));
@@ -30,7 +30,7 @@ public sealed class EndPassesTests
             var request in (EndRequest[])[s_ofUser with { Ends = false }, s_ofUser with { Attribute = null, Prefix = "sess:" }]
         )
         {
-            var (total, mayHaveMissed) = await EndPasses.RunAsync(request, _ => Found(2));
+            var (total, mayHaveMissed) = await EndCommand.RepeatAsync(request, _ => Found(2));
 
             Assert.Equal((2, false), (total.Matched, mayHaveMissed));
         }

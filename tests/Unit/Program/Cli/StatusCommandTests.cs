@@ -86,7 +86,7 @@ public sealed class StatusCommandTests
         using StringWriter text = new();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(text) });
         console.Profile.Width = 1000;
-        StatusCommand.Write(console, status);
+        ReportWriter.Write(console, new StatusReport(s_longAgo.AddYears(1)).Of(status));
         return text.ToString().TrimEnd().Split('\n');
     }
 }

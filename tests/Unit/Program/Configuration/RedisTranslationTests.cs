@@ -134,9 +134,7 @@ public sealed class RedisTranslationTests
     [Fact]
     public void An_option_of_Holdfast_behind_the_flags_of_Redis_is_not_ignored() =>
         Assert.All(
-            Holdfast
-                .Cli.ConfigCommand.AddServeOptions(new("serve"))
-                .Options.Where(option => option.Name is not ("--port" or "--redis-server")),
+            Holdfast.Cli.ConfigCommand.ServeOptions.Where(option => option.Name is not ("--port" or "--redis-server")),
             option =>
                 Assert.Contains("before --redis-server", Assert.Single(Load([option.Name, "x"]).Errors), StringComparison.Ordinal)
         );

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Holdfast.Access;
+using Holdfast.Admin;
 using Holdfast.Engines.Cassandra.Cql.Tests.Transport;
 using Holdfast.Options;
 using Holdfast.Proxying;
@@ -54,8 +55,8 @@ public sealed class ProxyServerTests : IDisposable
             async () =>
             {
                 await client.AskAsync("EVAL", "redis.call('incr', 'n')", "0");
-                var json = await admin.GetStringAsync(new Uri(proxy.AdminAddress!, ProxyStatus.Path));
-                return JsonSerializer.Deserialize(json, ProxyJson.Default.ProxyStatus)!.Writers!.Top is [{ Client: "127.0.0.1" }];
+                var json = await admin.GetStringAsync(new Uri(proxy.AdminAddress!, AdminApi.ProxyStatus.Path));
+                return JsonSerializer.Deserialize(json, AdminJson.Default.ProxyStatus)!.Writers!.Top is [{ Client: "127.0.0.1" }];
             },
             "the writer"
         );
@@ -92,6 +93,7 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("/", "data-status=\"proxy/status\"")]
     [InlineData("/admin/history", "\"requests\"")]
     [InlineData("/admin/history/recent", "\"requests\"")]
+    [InlineData("/admin/tables", "\"parts\"")]
     [InlineData("/admin/events", "redis://127.0.0.1")]
     public async Task It_serves_the_status_page_but_not_to_other_sites(string path, string expected)
     {

@@ -80,15 +80,15 @@ public sealed class OperatorEndpointsTests
         using TemporaryFolder folder = new();
         var options = TestServer.Options();
         options.Admin.Socket = folder.Combine("admin.sock");
-        var action = new AdminEndpoint("POST", "/admin/backup", context => context.Response.WriteAsync("done"));
+        var action = new AdminEndpoint("POST", "/admin/action", context => context.Response.WriteAsync("done"));
         await using var server = await TestServer.StartAsync(options, adminEndpoints: action);
         using var client = AdminClient.Connect(new AdminListener(server.AdminAddress, options.Admin.Socket));
 
-        Expect.Problem(await server.SendAsync("POST", "/admin/backup", []), 404, "/admin/backup");
-        Assert.Equal(403, (await RawClient.SendOnceAsync(server.AdminAddress, "POST", "/admin/backup", [])).Status);
-        using var answer = await client.PostAsync(new Uri("http://localhost/admin/backup"), null);
+        Expect.Problem(await server.SendAsync("POST", "/admin/action", []), 404, "/admin/action");
+        Assert.Equal(403, (await RawClient.SendOnceAsync(server.AdminAddress, "POST", "/admin/action", [])).Status);
+        using var answer = await client.PostAsync(new Uri("http://localhost/admin/action"), null);
         Assert.Equal("done", await answer.Content.ReadAsStringAsync());
-        Assert.Equal(404, (await server.AdminAsync("/admin/backup")).Status);
+        Assert.Equal(404, (await server.AdminAsync("/admin/action")).Status);
     }
 
     [Fact]
