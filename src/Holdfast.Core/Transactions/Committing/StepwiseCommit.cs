@@ -1,7 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Storage;
 using Holdfast.Transactions.Logouts;
-using Holdfast.Transactions.Requests;
 
 namespace Holdfast.Transactions.Committing;
 
