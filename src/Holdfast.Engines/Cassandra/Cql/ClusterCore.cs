@@ -110,41 +110,34 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
     /// <summary>Called every few milliseconds, without the lock.</summary>
     public void Tick()
     {
-        Lock.Enter();
-        try
+        using ClusterLock.Scope held = Lock.Enter();
+        TimeSpan now = Lock.Now;
+        Executor.Tick();
+        Direct.Tick();
+        DataCenters.TickProbes();
+        if (now >= _maintainAt)
         {
-            TimeSpan now = Lock.Now;
-            Executor.Tick();
-            Direct.Tick();
-            DataCenters.TickProbes();
-            if (now >= _maintainAt)
-            {
-                _maintainAt = now + s_maintainEvery;
-                Executor.Measure();
-                Control.Maintain();
-                MaintainDataCenters();
-                bool isStarting = DataCenters.InUse.LastServed == TimeSpan.Zero
-                    && Array.Exists(DataCenters.InUse.All, static one => one.State == CoordinatorState.Connecting);
-                Telemetry.LogOutage(Executor.Waiting.UnservedRanges, DataCenters.InUse.Ring.ReplicaSets, isStarting);
-            }
-
-            if (now >= _measureAt)
-            {
-                _measureAt = now + s_measureEvery;
-                _clocks.Tick(Pool.All);
-                Telemetry.Latency.FlushLater();
-                if (!_hosts.HasKeyspace && Pool.All.Any(coordinator => coordinator.HasRoom))
-                {
-                    // Statements could be prepared: the keyspace is there now.
-                    Control.ReadSoon();
-                }
-
-                Complain(now);
-            }
+            _maintainAt = now + s_maintainEvery;
+            Executor.Measure();
+            Control.Maintain();
+            MaintainDataCenters();
+            bool isStarting = DataCenters.InUse.LastServed == TimeSpan.Zero
+                && Array.Exists(DataCenters.InUse.All, static one => one.State == CoordinatorState.Connecting);
+            Telemetry.LogOutage(Executor.Waiting.UnservedRanges, DataCenters.InUse.Ring.ReplicaSets, isStarting);
         }
-        finally
+
+        if (now >= _measureAt)
         {
-            Lock.Exit();
+            _measureAt = now + s_measureEvery;
+            _clocks.Tick(Pool.All);
+            Telemetry.Latency.FlushLater();
+            if (!_hosts.HasKeyspace && Pool.All.Any(coordinator => coordinator.HasRoom))
+            {
+                // Statements could be prepared: the keyspace is there now.
+                Control.ReadSoon();
+            }
+
+            Complain(now);
         }
     }
 

@@ -161,14 +161,9 @@ public sealed class CqlCluster : IAsyncDisposable
         CqlRequest request = _pool.Get();
         request.Begin(statement, number, values, Murmur3Partitioner.Of(values.PartitionKey), timestamp, within);
         request.Caller = CqlTracing.Caller();
-        Core.Lock.Enter();
-        try
+        using (Core.Lock.Enter())
         {
             Core.Executor.Begin(request);
-        }
-        finally
-        {
-            Core.Lock.Exit();
         }
 
         if (cancellationToken.CanBeCanceled)
@@ -209,11 +204,11 @@ public sealed class CqlCluster : IAsyncDisposable
             return new CqlResult(CqlOutcome.Unavailable, null, "not a coordinator any more");
         }
 
-        using CancellationTokenRegistration giveUp = cancellationToken.UnsafeRegister(_ => Read(_ =>
+        using CancellationTokenRegistration giveUp = cancellationToken.UnsafeRegister(_ =>
         {
+            using ClusterLock.Scope held = Core.Lock.Enter();
             request.GiveUp(CqlOutcome.Cancelled, "the caller gave up");
-            return true;
-        }), null);
+        }, null);
         return await done.Task.ConfigureAwait(false);
     }
 
@@ -305,11 +300,11 @@ public sealed class CqlCluster : IAsyncDisposable
             await _timer.DisposeAsync();
         }
 
-        Read(core =>
+        using (Core.Lock.Enter())
         {
-            core.Close();
-            return true;
-        });
+            Core.Close();
+        }
+
         await _lookUp;
         _closing.Dispose();
     }
@@ -323,15 +318,8 @@ public sealed class CqlCluster : IAsyncDisposable
 
     private T Read<T>(Func<ClusterCore, T> read)
     {
-        Core.Lock.Enter();
-        try
-        {
-            return read(Core);
-        }
-        finally
-        {
-            Core.Lock.Exit();
-        }
+        using ClusterLock.Scope held = Core.Lock.Enter();
+        return read(Core);
     }
 
     private bool Act(string address, Action<ClusterCore, Coordinator> act) => Read(core =>
@@ -378,11 +366,8 @@ public sealed class CqlCluster : IAsyncDisposable
             catch (SocketException failure)
             {
                 _logger.ContactPointUnknown(name, failure.Message);
-                Read(core =>
-                {
-                    core.Unresolved(name, failure.Message);
-                    return true;
-                });
+                using ClusterLock.Scope held = Core.Lock.Enter();
+                Core.Unresolved(name, failure.Message);
             }
             catch (OperationCanceledException) when (_closing.IsCancellationRequested)
             {
@@ -390,10 +375,9 @@ public sealed class CqlCluster : IAsyncDisposable
             }
         }
 
-        Read(core =>
+        using (Core.Lock.Enter())
         {
-            core.SetContactPoints(found);
-            return true;
-        });
+            Core.SetContactPoints(found);
+        }
     }
 }

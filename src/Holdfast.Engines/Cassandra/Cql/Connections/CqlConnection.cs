@@ -239,19 +239,12 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
 
     void ITransportHandler.Opened()
     {
-        _core.Enter();
-        try
+        using ClusterLock.Scope held = _core.Enter();
+        LastHeard = _core.Now;
+        IsOpen = true;
+        if (!IsClosed)
         {
-            LastHeard = _core.Now;
-            IsOpen = true;
-            if (!IsClosed)
-            {
-                Handshake.Begin();
-            }
-        }
-        finally
-        {
-            _core.Exit();
+            Handshake.Begin();
         }
     }
 
@@ -265,18 +258,13 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         {
             while (_reader.TryRead(out Envelope envelope))
             {
-                _core.Enter();
-                try
+                using (_core.Enter())
                 {
                     Dispatch(envelope);
                     for (int done = 1; done < ResponsesAtOnce && _reader.HasNext && _reader.TryRead(out envelope); done++)
                     {
                         Dispatch(envelope);
                     }
-                }
-                finally
-                {
-                    _core.Exit();
                 }
             }
         }
@@ -309,23 +297,16 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
 
     void ITransportHandler.Closed(string reason)
     {
-        _core.Enter();
-        try
+        using ClusterLock.Scope held = _core.Enter();
+        reason = _closeReason ??= reason;
+        IsReady = false;
+        _reader.Close();
+        foreach (PendingResponse pending in _streams.Fail())
         {
-            reason = _closeReason ??= reason;
-            IsReady = false;
-            _reader.Close();
-            foreach (PendingResponse pending in _streams.Fail())
-            {
-                pending.Lost(this, reason);
-            }
+            pending.Lost(this, reason);
+        }
 
-            _owner.Closed(this, reason);
-        }
-        finally
-        {
-            _core.Exit();
-        }
+        _owner.Closed(this, reason);
     }
 
     private void Dispatch(in Envelope envelope)

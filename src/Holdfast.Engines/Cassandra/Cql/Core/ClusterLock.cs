@@ -46,11 +46,12 @@ internal sealed class ClusterLock
     /// <summary>When the lock was entered, as time since this object was created. Never goes back.</summary>
     public TimeSpan Now { get; private set; }
 
-    public void Enter()
+    public Scope Enter()
     {
         TimeSpan now = _time.GetElapsedTime(_origin);
         _lock.Enter();
         Now = now > Now ? now : Now;
+        return new Scope(this);
     }
 
     /// <summary>Enters without a look at the clock, which is most of the cost. <see cref="Now"/> stays as it was.</summary>
@@ -98,5 +99,11 @@ internal sealed class ClusterLock
                 // A log provider that throws may be the reason of the first exception, too.
             }
         }
+    }
+
+    /// <summary>Exits the lock when it is disposed.</summary>
+    public readonly ref struct Scope(ClusterLock entered)
+    {
+        public void Dispose() => entered.Exit();
     }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Engines.Cassandra.Cql.Connections;
 using Holdfast.Engines.Cassandra.Cql.Coordinators;
+using Holdfast.Engines.Cassandra.Cql.Core;
 using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Cassandra.Cql.Protocol;
 
@@ -82,22 +83,15 @@ internal sealed class AdHocQuery(bool completeInline) : PendingResponse
 
     private bool TrySend(ClusterCore core, Func<ClusterCore, CqlConnection?> find, string cql, ConsistencyLevel level)
     {
-        core.Lock.Enter();
-        try
+        using ClusterLock.Scope held = core.Lock.Enter();
+        if (find(core) is not { IsReady: true } connection || !connection.TryTake(this, out _stream))
         {
-            if (find(core) is not { IsReady: true } connection || !connection.TryTake(this, out _stream))
-            {
-                return false;
-            }
+            return false;
+        }
 
-            _connection = connection;
-            RequestWriter.Query(connection.Output, connection.Version, _stream, cql, level);
-            connection.Flush();
-            return true;
-        }
-        finally
-        {
-            core.Lock.Exit();
-        }
+        _connection = connection;
+        RequestWriter.Query(connection.Output, connection.Version, _stream, cql, level);
+        connection.Flush();
+        return true;
     }
 }

@@ -103,17 +103,10 @@ internal sealed partial class RequestExecutor
     /// <summary>The caller gave up.</summary>
     public void Cancel(CqlRequest request)
     {
-        _core.Enter();
-        try
+        using ClusterLock.Scope held = _core.Enter();
+        if (!request.IsDone)
         {
-            if (!request.IsDone)
-            {
-                Complete(request, CqlOutcome.Cancelled, "the caller gave up");
-            }
-        }
-        finally
-        {
-            _core.Exit();
+            Complete(request, CqlOutcome.Cancelled, "the caller gave up");
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Engines.Cassandra.Cql.Coordinators;
+using Holdfast.Engines.Cassandra.Cql.Core;
 using Holdfast.Engines.Cassandra.Cql.Health;
 
 namespace Holdfast.Engines.Cassandra.Cql.Telemetry;
@@ -161,28 +162,14 @@ internal static class ClusterMeter
     /// <summary>Under the lock, and complete before it is released.</summary>
     private static List<T> Read<T>(ClusterCore core, Func<IEnumerable<T>> read)
     {
-        core.Lock.Enter();
-        try
-        {
-            return [.. read()];
-        }
-        finally
-        {
-            core.Lock.Exit();
-        }
+        using ClusterLock.Scope held = core.Lock.Enter();
+        return [.. read()];
     }
 
     private static T Read<T>(ClusterCore core, Func<T> read)
         where T : struct
     {
-        core.Lock.Enter();
-        try
-        {
-            return read();
-        }
-        finally
-        {
-            core.Lock.Exit();
-        }
+        using ClusterLock.Scope held = core.Lock.Enter();
+        return read();
     }
 }

@@ -56,15 +56,10 @@ internal sealed class RequestDurations(ClusterLock core, IReadOnlyList<CqlStatem
     /// <summary>Records what has been added. Not under the lock.</summary>
     public void Flush()
     {
-        core.Enter();
         List<(int Cell, long Count, long Ticks)> taken;
-        try
+        using (core.Enter())
         {
             taken = Take();
-        }
-        finally
-        {
-            core.Exit();
         }
 
         Record(taken);
