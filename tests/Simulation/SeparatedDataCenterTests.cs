@@ -3,7 +3,6 @@ using Holdfast.Simulation.Tests.Atomic;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Storage;
 using Holdfast.Storage.Contract;
-using Holdfast.Values;
 using Xunit;
 using static Holdfast.Storage.Contract.EntryCalls;
 
@@ -14,7 +13,7 @@ public sealed class SeparatedDataCenterTests : IDisposable
 {
     private const int HintWindowSeconds = 120;
 
-    private static readonly CassandraStoreOptions s_options = new() { Keyspace = "sessions", AtomicKeys = new([], Glob.Matches) };
+    private static readonly CassandraStoreOptions s_options = new() { Keyspace = "sessions", AtomicKeys = [] };
 
     private readonly AtomicSite _site = new(hintWindow: TimeSpan.FromSeconds(HintWindowSeconds));
 

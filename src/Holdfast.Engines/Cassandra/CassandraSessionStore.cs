@@ -70,8 +70,8 @@ internal sealed class CassandraSessionStore : ITruncation, IWriteTimestamps, IAs
             AtomicTable table = new(Cluster, atomic, EachQuorumReads, _deleteFallback, _deadline, time);
             AtomicEntries entries = new(table, this, time);
             PatternTable patterns = new(Cluster, atomic, options);
-            PatternRemoval removal = new(patterns, table, entries, options.AtomicKeys!.Matches, _deadline, time, _logger);
-            _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys, cluster, time, _logger);
+            PatternRemoval removal = new(patterns, table, entries, _deadline, time, _logger);
+            _patterns = new PatternWatch(Cluster, patterns, removal, options.AtomicKeys!, cluster, time, _logger);
             Entries = new TwoTables(_kask, entries, new AtomicDatabases(table, entries, () => _kask.NowMs), _patterns, new TableScan(Cluster, atomic, _patterns));
         }
     }

@@ -3,7 +3,6 @@ using Holdfast.Engines.Cassandra.Cql.Health;
 using Holdfast.Engines.Cassandra.Cql.Transport;
 using Holdfast.Engines.Features;
 using Holdfast.Options;
-using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra;
 
@@ -28,7 +27,7 @@ public sealed record CassandraSettings(CassandraOptions Cassandra, SessionServic
             SetConsistency = Cassandra.SetConsistency,
             DeleteConsistency = Cassandra.DeleteConsistency,
             DeleteFallback = Cassandra.DeleteFallback,
-            AtomicKeys = new(Cassandra.AtomicKeys, Glob.Matches),
+            AtomicKeys = Cassandra.AtomicKeys,
             MaxTtl = Sessions.Limits.MaxTtl,
             DefaultTtl = Sessions.Service.DefaultTtl,
             FinalLogout = Sessions.FinalLogout.Time,

@@ -34,7 +34,7 @@ public sealed record CassandraStoreOptions
     public SessionTtl DefaultTtl { get; init; } = new(24 * 60 * 60);
 
     /// <summary>Null for a store that has only Kask's table, and no <see cref="CassandraSessionStore.Entries"/>.</summary>
-    public AtomicKeys? AtomicKeys { get; init; }
+    public IReadOnlyList<string>? AtomicKeys { get; init; }
 
     /// <summary>The configured deadline of a request. A line at the start warns if it is longer than the real one.</summary>
     public TimeSpan? DeadlineAsked { get; init; }

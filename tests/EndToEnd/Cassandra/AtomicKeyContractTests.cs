@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Holdfast.Acceptance.Cluster;
 using Holdfast.Storage;
 using Holdfast.Storage.Contract;
-using Holdfast.Values;
 using Xunit;
 
 namespace Holdfast.Engines.Cassandra.Tests;
@@ -30,7 +29,7 @@ public sealed class AtomicKeyContractTests(AtomicKeyContractTests.TwoInstances i
         public async ValueTask InitializeAsync()
         {
             _cluster = await ClusterOnSockets.StartAsync(17);
-            AtomicKeys keys = new(["atomic:*"], Glob.Matches);
+            string[] keys = ["atomic:*"];
             Stores = [_cluster.OpenStore(keys), _cluster.OpenStore(keys)];
             await Task.WhenAll(Stores.Select(WaitForPatternAsync));
         }

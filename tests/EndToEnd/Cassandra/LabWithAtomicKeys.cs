@@ -20,7 +20,7 @@ public sealed class LabWithAtomicKeys : IAsyncLifetime
 
     internal async Task<long> CountAtomicKeysAsync(int database)
     {
-        await using var store = (await _cluster!).OpenStore(new(["*"], Values.Glob.Matches));
+        await using var store = (await _cluster!).OpenStore(["*"]);
         var count = await store.Entries!.Capabilities.SlowListing!.CountAsync(database, default);
         Assert.Null(count.Result.Reason);
         return count.Keys;
@@ -29,7 +29,7 @@ public sealed class LabWithAtomicKeys : IAsyncLifetime
     /// <summary>Writes a key as one that was written a minute ago, and arrives only now.</summary>
     internal async Task WriteLateAsync(string key, int database)
     {
-        await using var store = (await _cluster!).OpenStore(new(["*"], Values.Glob.Matches));
+        await using var store = (await _cluster!).OpenStore(["*"]);
         var put = Storage.Contract.EntryCalls.Put(Storage.Contract.EntryCalls.Key(key, database), "late");
         var late = store.Entries!.Capabilities.BackdatedWrites!;
         Assert.Null((await late.PutAsOfAsync(put, store.Entries.NowMs - 60_000, default)).Reason);

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Storage;
 using Holdfast.Storage.Contract;
-using Holdfast.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -51,7 +50,7 @@ public sealed class RealAtomicKeyContractTests(RealAtomicKeyContractTests.TwoIns
             {
                 Keyspace = client.Keyspace,
                 Table = Table,
-                AtomicKeys = new(["atomic:*"], Glob.Matches),
+                AtomicKeys = ["atomic:*"],
             };
             CassandraSessionStore Open() => new(options, client, TimeProvider.System, NullLoggerFactory.Instance, null);
             _stores = [Open(), Open()];

@@ -101,7 +101,7 @@ internal sealed class ClusterOnSockets : IAsyncDisposable
     }
 
     /// <summary>A client of the table, which goes past every instance.</summary>
-    public CassandraSessionStore OpenStore(AtomicKeys? atomicKeys = null)
+    public CassandraSessionStore OpenStore(IReadOnlyList<string>? atomicKeys = null)
     {
         CqlClusterOptions client = new() { ContactPoints = Hosts, Port = Port, LocalDataCenter = "eqiad", Keyspace = "kask", Deadline = TimeSpan.FromSeconds(60) };
         return new(new CassandraStoreOptions { AtomicKeys = atomicKeys }, client, TimeProvider.System, NullLoggerFactory.Instance, null);

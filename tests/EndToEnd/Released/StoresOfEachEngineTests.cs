@@ -114,7 +114,7 @@ public sealed class StoresOfEachEngineTests
         await InsertRowsAsync(client, files);
 
         // Neither reader is given the pattern. Only its row can tell them that the keys are atomic.
-        CassandraStoreOptions options = new() { AtomicKeys = new([], Values.Glob.Matches) };
+        CassandraStoreOptions options = new() { AtomicKeys = [] };
         ShiftedClock clock = new(WrittenBy(release));
         await using (CassandraSessionStore store = new(options, client, clock, NullLoggerFactory.Instance, null))
         {

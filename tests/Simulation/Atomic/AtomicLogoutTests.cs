@@ -3,7 +3,6 @@ using Holdfast.Engines.Cassandra;
 using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Storage;
 using Holdfast.Storage.Contract;
-using Holdfast.Values;
 using Xunit;
 using static Holdfast.Storage.Contract.EntryCalls;
 
@@ -13,11 +12,7 @@ namespace Holdfast.Simulation.Tests.Atomic;
 public sealed class AtomicLogoutTests
 {
     private static readonly SessionKey s_key = Key("session", database: 1);
-    private static readonly CassandraStoreOptions s_options = new()
-    {
-        Keyspace = "sessions",
-        AtomicKeys = new(["*"], Glob.Matches),
-    };
+    private static readonly CassandraStoreOptions s_options = new() { Keyspace = "sessions", AtomicKeys = ["*"] };
 
     [Theory]
     [InlineData(true, StoreStatus.Ok, 1)]

@@ -6,7 +6,6 @@ using Holdfast.Lab.Cluster;
 using Holdfast.Simulation.Tests.Client;
 using Holdfast.Simulation.Tests.Requests;
 using Holdfast.Simulation.Tests.Sites;
-using Holdfast.Values;
 using Xunit;
 
 namespace Holdfast.Simulation.Tests.Atomic;
@@ -46,7 +45,7 @@ internal sealed class AtomicSite : IDisposable
 
     /// <summary>Returns when the instance has served its first read.</summary>
     public CassandraSessionStore Start(params string[] patterns) =>
-        Start(new CassandraStoreOptions { Keyspace = "sessions", AtomicKeys = new(patterns, Glob.Matches) });
+        Start(new CassandraStoreOptions { Keyspace = "sessions", AtomicKeys = patterns });
 
     public CassandraSessionStore Start(CassandraStoreOptions store, string dataCenter = "eqiad")
     {

@@ -11,7 +11,6 @@ internal sealed class PatternRemoval(
     PatternTable table,
     AtomicTable rows,
     AtomicEntries entries,
-    PatternMatcher matches,
     TimeSpan deadline,
     TimeProvider time,
     ILogger logger
@@ -104,8 +103,8 @@ internal sealed class PatternRemoval(
         return false;
     }
 
-    private bool DependsOn(PatternView view, PatternState state, SessionKey key) =>
-        Databases.DatabaseOf(key.Utf8.Span) == 0 && view.DependsOn(state, Databases.NameOf(key).Span, matches);
+    private static bool DependsOn(PatternView view, PatternState state, SessionKey key) =>
+        Databases.DatabaseOf(key.Utf8.Span) == 0 && view.DependsOn(state, Databases.NameOf(key).Span);
 
     private async Task AdvanceAsync(PatternState state, bool hasEntry, CancellationToken closing)
     {

@@ -1,3 +1,5 @@
+using Holdfast.Values;
+
 namespace Holdfast.Engines.Cassandra.Atomic;
 
 /// <summary>The patterns and the instances of the cluster at one moment, with the rules for adding and removing a pattern.</summary>
@@ -24,29 +26,29 @@ internal sealed record PatternView(
     /// <summary>None goes while another one comes. Keys that both match would otherwise not be atomic in between.</summary>
     public IEnumerable<PatternState> ToRemoveAt(long nowMs) => ComingAt(nowMs).Any() ? [] : Unwanted;
 
-    public Placement Place(ReadOnlySpan<byte> name, PatternMatcher matches, long nowMs)
+    public Placement Place(ReadOnlySpan<byte> name, long nowMs)
     {
         Placement furthest = Placement.Plain;
         for (int index = 0; index < Patterns.Count && furthest != Placement.Atomic; index++)
         {
-            furthest = matches(Patterns[index].Utf8, name) ? Patterns[index].PlacementAt(nowMs) : furthest;
+            furthest = Glob.Matches(Patterns[index].Utf8, name) ? Patterns[index].PlacementAt(nowMs) : furthest;
         }
 
         return furthest;
     }
 
     /// <summary>Whether a key would go back to Kask's table with this pattern.</summary>
-    public bool DependsOn(PatternState state, ReadOnlySpan<byte> name, PatternMatcher matches)
+    public bool DependsOn(PatternState state, ReadOnlySpan<byte> name)
     {
         foreach (PatternState other in Patterns.Except(Unwanted).Where(other => !other.IsLeaving))
         {
-            if (matches(other.Utf8, name))
+            if (Glob.Matches(other.Utf8, name))
             {
                 return false;
             }
         }
 
-        return matches(state.Utf8, name);
+        return Glob.Matches(state.Utf8, name);
     }
 
     /// <summary>Where the cluster differs from the configuration of an instance, in sentences.</summary>

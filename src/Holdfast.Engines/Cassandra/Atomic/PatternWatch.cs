@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Storage;
+using Holdfast.Values;
 
 namespace Holdfast.Engines.Cassandra.Atomic;
 
@@ -24,7 +25,7 @@ internal sealed class PatternWatch : IAsyncDisposable
 
     private readonly CqlCluster _cluster;
     private readonly PatternTable _table;
-    private readonly AtomicKeys _keys;
+    private readonly IReadOnlyList<string> _patterns;
     private readonly byte[][] _configured;
     private readonly string _instance;
     private readonly TimeSpan _deadline;
@@ -42,15 +43,15 @@ internal sealed class PatternWatch : IAsyncDisposable
         CqlCluster cluster,
         PatternTable table,
         PatternRemoval removal,
-        AtomicKeys keys,
+        IReadOnlyList<string> patterns,
         CqlClusterOptions client,
         TimeProvider time,
         ILogger logger
     )
     {
-        (_cluster, _table, _keys, _deadline, _time, _logger) = (cluster, table, keys, client.Deadline, time, logger);
+        (_cluster, _table, _patterns, _deadline, _time, _logger) = (cluster, table, patterns, client.Deadline, time, logger);
         _instance = $"{client.Instance}/{RandomNumberGenerator.GetHexString(6, lowercase: true)}"; // containers can share a name
-        _configured = [.. keys.Patterns.Select(pattern => Encoding.UTF8.GetBytes(pattern))];
+        _configured = [.. patterns.Select(pattern => Encoding.UTF8.GetBytes(pattern))];
         _removal = removal;
         _watching = WatchAsync();
     }
@@ -60,7 +61,7 @@ internal sealed class PatternWatch : IAsyncDisposable
 
     public IEnumerable<string> Warnings =>
         [
-            .. _sight?.View.Explain(_keys.Patterns, _removal.Refused, NowMs, NoticeMs) ?? [],
+            .. _sight?.View.Explain(_patterns, _removal.Refused, NowMs, NoticeMs) ?? [],
             .. _problem is { } problem && !IsFresh(_sight) && _cluster.CanServe
                 ?
                 [
@@ -165,12 +166,12 @@ internal sealed class PatternWatch : IAsyncDisposable
         ReadOnlySpan<byte> name = Databases.NameOf(key).Span;
         if (view is not null)
         {
-            return view.Place(name, _keys.Matches, NowMs);
+            return view.Place(name, NowMs);
         }
 
         foreach (byte[] pattern in _configured)
         {
-            if (_keys.Matches(pattern, name))
+            if (Glob.Matches(pattern, name))
             {
                 return Placement.Atomic;
             }
@@ -219,13 +220,13 @@ internal sealed class PatternWatch : IAsyncDisposable
         }
 
         // A cluster that takes no writes must still be read.
-        Task announcing = _table.AnnounceAsync(_instance, _keys.Patterns, cancellationToken);
+        Task announcing = _table.AnnounceAsync(_instance, _patterns, cancellationToken);
         await announcing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         askedAt = _time.GetTimestamp();
         PatternView view = await ReadAsync(cancellationToken);
         view = view with
         {
-            Instances = new Dictionary<string, IReadOnlyList<string>>(view.Instances) { [_instance] = _keys.Patterns },
+            Instances = new Dictionary<string, IReadOnlyList<string>>(view.Instances) { [_instance] = _patterns },
         };
         try
         {

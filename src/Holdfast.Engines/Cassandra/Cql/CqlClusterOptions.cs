@@ -70,13 +70,13 @@ public sealed record CqlClusterOptions
     public int InFlightMax { get; init; } = 2_048;
 
     /// <summary>Bytes that may wait to be sent on one connection before it takes no more requests.</summary>
-    public int OutputBytesMax { get; init; } = 8 * 1024 * 1024;
+    public const int OutputBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Bytes of values of all requests at the same time; one more request is answered as overloaded.</summary>
     public long RequestBytesMax { get; init; } = 128 * 1024 * 1024;
 
     /// <summary>The maximum size of a response. A larger one ends the connection.</summary>
-    public int EnvelopeBytesMax { get; init; } = 32 * 1024 * 1024;
+    public const int EnvelopeBytesMax = 32 * 1024 * 1024;
 
     /// <summary>True runs continuations on the thread that received the response. For simulations, which have one thread.</summary>
     public bool CompleteInline { get; init; }

@@ -10,7 +10,6 @@ using Holdfast.Storage.Contract;
 using Holdfast.Telemetry.Writers;
 using Holdfast.Tests.Health;
 using Holdfast.Threading;
-using Holdfast.Values;
 
 namespace Holdfast.Simulation.Tests.Proxying.World;
 
@@ -168,7 +167,7 @@ internal sealed class SimulatedInstance(ProxySite site, int number)
         CassandraStoreOptions options = new()
         {
             Keyspace = "sessions",
-            AtomicKeys = new(["atomic*"], Glob.Matches),
+            AtomicKeys = ["atomic*"],
             RenewalSlack = EngineChoice.CassandraSettingsOf(new()).RenewalSlack,
         };
         var store = cassandra.Open(

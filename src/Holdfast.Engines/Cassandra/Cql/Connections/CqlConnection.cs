@@ -35,7 +35,7 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
         _options = options;
         _owner = owner;
         Purpose = purpose;
-        _reader = new EnvelopeReader(options.Cluster.EnvelopeBytesMax);
+        _reader = new EnvelopeReader(CqlClusterOptions.EnvelopeBytesMax);
         _streams = new StreamIdTable<PendingResponse>(options.Cluster.InFlightMax + StreamIdTable<PendingResponse>.OrphansMax, hasReserve: true);
         Handshake = new ConnectionHandshake(this, options, owner);
         LastHeard = core.Now;
@@ -75,10 +75,10 @@ internal sealed class CqlConnection : ITransportHandler, IDeferredAction
     public TimeSpan LastHeard { get; private set; }
 
     /// <summary>True while one more request may be written.</summary>
-    public bool HasRoom => IsReady && _streams.InFlight < _options.Cluster.InFlightMax && Output.Length < _options.Cluster.OutputBytesMax;
+    public bool HasRoom => IsReady && _streams.InFlight < _options.Cluster.InFlightMax && Output.Length < CqlClusterOptions.OutputBytesMax;
 
     /// <summary>True while a write that must prove a quorum may be written, also above the in-flight limit.</summary>
-    public bool HasReserve => IsReady && _streams.Free > 0 && Output.Length < _options.Cluster.OutputBytesMax;
+    public bool HasReserve => IsReady && _streams.Free > 0 && Output.Length < CqlClusterOptions.OutputBytesMax;
 
     /// <summary>Requests are written here, each right after <see cref="TryTake"/>.</summary>
     public CqlOutput Output { get; } = new();

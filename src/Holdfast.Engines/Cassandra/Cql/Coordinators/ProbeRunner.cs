@@ -51,8 +51,8 @@ internal sealed class ProbeRunner(
         }
 
         long attempts = coordinator.Served + coordinator.Failed - coordinator.AtLastProbe.Attempts;
-        bool isIdle = coordinator.Served == coordinator.AtLastProbe.Served || core.Now - coordinator.LastResponse >= options.Health.ProbeIntervalMax;
-        return isIdle || pool.UnservedFor > TimeSpan.Zero ? 1 : (int)Math.Min(int.MaxValue, attempts / options.Health.RequestsPerProbe);
+        bool isIdle = coordinator.Served == coordinator.AtLastProbe.Served || core.Now - coordinator.LastResponse >= HealthOptions.ProbeIntervalMax;
+        return isIdle || pool.UnservedFor > TimeSpan.Zero ? 1 : (int)Math.Min(int.MaxValue, attempts / HealthOptions.RequestsPerProbe);
     }
 
     private void Begin(Coordinator coordinator, IReadOnlyList<ReplicaSetId> sets)
@@ -83,7 +83,7 @@ internal sealed class ProbeRunner(
     private void Send(Coordinator coordinator, ReplicaSetId set, byte[] key, Action<bool> ended)
     {
         Sent++;
-        _requests.Begin(coordinator, read, Level, RequestWriter.Values(new ProbeValues(key)), null, options.Health.ProbeTimeout, result =>
+        _requests.Begin(coordinator, read, Level, RequestWriter.Values(new ProbeValues(key)), null, HealthOptions.ProbeTimeout, result =>
         {
             result.Rows?.Dispose();
             bool passed = result.Outcome == CqlOutcome.Success;
@@ -136,7 +136,7 @@ internal sealed class ProbeRunner(
         }
 
         // A timeout counts only if the other coordinator responds quickly. Otherwise the whole cluster is slow.
-        bool timedOut = took >= options.Health.ProbeTimeout;
+        bool timedOut = took >= HealthOptions.ProbeTimeout;
         TimeSpan asked = core.Now;
         Send(other, failed.Set, failed.Key, served => Judge(
             round, failed.Set, served && (!timedOut || core.Now - asked < options.Health.LateAfter) ? other.Id : null));

@@ -217,7 +217,7 @@ internal sealed class ClusterHealth
 
         coordinator.Succeeded(now);
         bool served = coordinator.RoundPassed(now, covered);
-        if (coordinator.State == CoordinatorState.Ejected && now - coordinator.Since >= _options.EjectedMin)
+        if (coordinator.State == CoordinatorState.Ejected && now - coordinator.Since >= HealthOptions.EjectedMin)
         {
             Move(coordinator, CoordinatorState.Probation, StateChangeReason.ProbePassed, null, now);
         }
@@ -344,7 +344,7 @@ internal sealed class ClusterHealth
 
         if (now >= coordinator.WithheldAgainAt)
         {
-            coordinator.WithheldAgainAt = now + _options.WithheldInterval;
+            coordinator.WithheldAgainAt = now + HealthOptions.WithheldInterval;
             _stateChanges.Enqueue(new StateChange(
                 coordinator.Id, coordinator.State, CoordinatorState.Ejected, reason, evidence, now, Withheld: true));
         }

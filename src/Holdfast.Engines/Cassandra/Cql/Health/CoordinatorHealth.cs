@@ -20,9 +20,9 @@ internal sealed class CoordinatorHealth
         Since = now;
         _random = random;
         Probes = new ProbeSchedule(options, random);
-        Timeouts = new TimeoutWindow(options.ContradictedTimeouts, options.ContradictionWindow);
-        _share = new SlidingWindow(options.ShareWindow, kinds: 2);
-        Latency = new PeakEwma(options.LatencyDecay);
+        Timeouts = new TimeoutWindow(HealthOptions.ContradictedTimeouts, HealthOptions.ContradictionWindow);
+        _share = new SlidingWindow(HealthOptions.ShareWindow, kinds: 2);
+        Latency = new PeakEwma(HealthOptions.LatencyDecay);
     }
 
     public HostId Id { get; }
@@ -65,11 +65,11 @@ internal sealed class CoordinatorHealth
     /// <summary>Good rounds in a row that this Probation needs.</summary>
     private int RoundsRequired => AtStart
         ? 1
-        : Math.Min(_options.ProbationRoundsMax, _options.ProbationRounds << Math.Clamp(_ejections - 1, 0, 16));
+        : Math.Min(HealthOptions.ProbationRoundsMax, _options.ProbationRounds << Math.Clamp(_ejections - 1, 0, 16));
 
     private TimeSpan SpanRequired => AtStart
         ? TimeSpan.Zero
-        : _wasDown ? _options.ProbationSpanAfterDown : _options.ProbationSpan;
+        : _wasDown ? HealthOptions.ProbationSpanAfterDown : HealthOptions.ProbationSpan;
 
     public void Enter(CoordinatorState state, TimeSpan now)
     {
@@ -102,7 +102,7 @@ internal sealed class CoordinatorHealth
     {
         _lastSuccess = now;
         AttributableInARow = 0;
-        if (State == CoordinatorState.Up && now - Since >= _options.Forgiveness)
+        if (State == CoordinatorState.Up && now - Since >= HealthOptions.Forgiveness)
         {
             _ejections = 0;
         }
@@ -127,7 +127,7 @@ internal sealed class CoordinatorHealth
     public void KeepSets(int count) => _contradictedSets.RemoveWhere(set => set.Value >= count);
 
     /// <summary>True when a live request or a probe succeeded through it recently.</summary>
-    public bool DemonstrablySucceeds(TimeSpan now) => _lastSuccess is { } at && now - at <= _options.SuccessWindow;
+    public bool DemonstrablySucceeds(TimeSpan now) => _lastSuccess is { } at && now - at <= HealthOptions.SuccessWindow;
 
     /// <summary>A whole probe round passed; true when Probation has been served.</summary>
     /// <param name="now">The present moment.</param>
@@ -160,7 +160,7 @@ internal sealed class CoordinatorHealth
             return 0;
         }
 
-        double progress = Math.Clamp((now - Since) / _options.SlowStart, 0, 1);
+        double progress = Math.Clamp((now - Since) / HealthOptions.SlowStart, 0, 1);
         return _options.SlowStartFrom + ((1 - _options.SlowStartFrom) * progress);
     }
 

@@ -19,7 +19,7 @@ internal sealed class EjectionPolicy(HealthOptions options)
 
     /// <summary>One more failed probe that passed through another coordinator.</summary>
     public (StateChangeReason Reason, Evidence Evidence)? ProbeContradicted(CoordinatorHealth coordinator, ReplicaSetId set, HostId by) =>
-        ++coordinator.ContradictedProbes >= options.ContradictedProbes
+        ++coordinator.ContradictedProbes >= HealthOptions.ContradictedProbes
             ? Eject(
                 StateChangeReason.ProbeContradicted, new Evidence(ConsistencyLevel.LocalQuorum, set, 0, 0, by, coordinator.ContradictedProbes, TimeSpan.Zero))
             : null;
@@ -50,13 +50,13 @@ internal sealed class EjectionPolicy(HealthOptions options)
     private (StateChangeReason Reason, Evidence Evidence)? Unavailables(Queue<TimeSpan> moments, in Contradiction c, TimeSpan now)
     {
         moments.Enqueue(now);
-        while (moments.Count > options.ContradictedUnavailables || now - moments.Peek() > options.ContradictionWindow)
+        while (moments.Count > options.ContradictedUnavailables || now - moments.Peek() > HealthOptions.ContradictionWindow)
         {
             moments.Dequeue();
         }
 
         return moments.Count == options.ContradictedUnavailables
-            ? Eject(StateChangeReason.ContradictedUnavailable, Of(c, moments.Count, options.ContradictionWindow))
+            ? Eject(StateChangeReason.ContradictedUnavailable, Of(c, moments.Count, HealthOptions.ContradictionWindow))
             : null;
     }
 
@@ -64,8 +64,8 @@ internal sealed class EjectionPolicy(HealthOptions options)
     private (StateChangeReason Reason, Evidence Evidence)? Timeouts(TimeoutWindow window, in Contradiction c, TimeSpan now)
     {
         (int timeouts, int served) = window.Add(c.ReplicaSet, c.Sent, now);
-        return timeouts >= options.ContradictedTimeouts && timeouts >= (timeouts + served) * options.TimeoutShare
-            ? Eject(StateChangeReason.ContradictedTimeout, Of(c, timeouts, options.ContradictionWindow))
+        return timeouts >= HealthOptions.ContradictedTimeouts && timeouts >= (timeouts + served) * HealthOptions.TimeoutShare
+            ? Eject(StateChangeReason.ContradictedTimeout, Of(c, timeouts, HealthOptions.ContradictionWindow))
             : null;
     }
 
@@ -73,7 +73,7 @@ internal sealed class EjectionPolicy(HealthOptions options)
         CoordinatorHealth coordinator, in Contradiction contradiction, IEnumerable<CoordinatorHealth> all, TimeSpan now)
     {
         (int requests, int contradicted) = coordinator.Share(now);
-        if (coordinator.State != CoordinatorState.Up || requests < options.ShareRequests || contradicted < requests * options.Share)
+        if (coordinator.State != CoordinatorState.Up || requests < HealthOptions.ShareRequests || contradicted < requests * HealthOptions.Share)
         {
             return null;
         }
@@ -90,8 +90,8 @@ internal sealed class EjectionPolicy(HealthOptions options)
         }
 
         others.Sort();
-        return others.Count > 0 && others[(others.Count - 1) / 2] <= options.ShareOfOthers
-            ? Eject(StateChangeReason.ContradictedShare, Of(contradiction, contradicted, options.ShareWindow))
+        return others.Count > 0 && others[(others.Count - 1) / 2] <= HealthOptions.ShareOfOthers
+            ? Eject(StateChangeReason.ContradictedShare, Of(contradiction, contradicted, HealthOptions.ShareWindow))
             : null;
     }
 

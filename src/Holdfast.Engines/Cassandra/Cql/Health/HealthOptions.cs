@@ -25,69 +25,69 @@ public sealed record HealthOptions
 
     /// <summary>Contradicted attempt timeouts within <see cref="ContradictionWindow"/> that eject: a timeout is weaker
     /// evidence than a response, so one more.</summary>
-    public int ContradictedTimeouts { get; init; } = 3;
+    public const int ContradictedTimeouts = 3;
 
     /// <summary>The share of a coordinator's requests that must time out before it is ejected. Only requests for the same replica sets count, from
     /// the first timeout on. A healthy coordinator on a slow machine still serves most of its requests, and a coordinator without a network
     /// serves no request.</summary>
-    public double TimeoutShare { get; init; } = 1.0 / 3;
+    public const double TimeoutShare = 1.0 / 3;
 
     /// <summary>How often a withheld ejection is reported.</summary>
-    public TimeSpan WithheldInterval { get; init; } = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan WithheldInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a contradiction counts towards an ejection.</summary>
-    public TimeSpan ContradictionWindow { get; init; } = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ContradictionWindow = TimeSpan.FromSeconds(5);
 
     /// <summary>Failures in a row, plainly the coordinator's own, that eject.</summary>
     public int AttributableFailures { get; init; } = 5;
 
     /// <summary>Requests within <see cref="ShareWindow"/> before the contradicted share is judged at all.</summary>
-    public int ShareRequests { get; init; } = 20;
+    public const int ShareRequests = 20;
 
     /// <summary>The contradicted share that ejects.</summary>
-    public double Share { get; init; } = 0.5;
+    public const double Share = 0.5;
 
     /// <summary>The share ejects only while the median share of the other coordinators is at most this. Otherwise the cluster fails.</summary>
-    public double ShareOfOthers { get; init; } = 0.1;
+    public const double ShareOfOthers = 0.1;
 
     /// <summary>The time for <see cref="ShareRequests"/> and <see cref="Share"/>.</summary>
-    public TimeSpan ShareWindow { get; init; } = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ShareWindow = TimeSpan.FromSeconds(10);
 
     /// <summary>Failed probes in a row that eject, if another coordinator served the same keys.</summary>
-    public int ContradictedProbes { get; init; } = 2;
+    public const int ContradictedProbes = 2;
 
     /// <summary>Good probe rounds in a row that lead from Probation to Up; doubled at every repeat up to
     /// <see cref="ProbationRoundsMax"/>. With 0, a coordinator is Up as soon as it is connected.</summary>
     public int ProbationRounds { get; init; } = 3;
 
     /// <summary>The most rounds that repeats can require: 20 rounds of half a second keep a flapping host out for 10 s.</summary>
-    public int ProbationRoundsMax { get; init; } = 20;
+    public const int ProbationRoundsMax = 20;
 
     /// <summary>The good rounds must span at least this long: a node that sees its peers for a moment is not back.</summary>
-    public TimeSpan ProbationSpan { get; init; } = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ProbationSpan = TimeSpan.FromSeconds(3);
 
     /// <summary>The same after Down, where caches are cold and gossip is young.</summary>
-    public TimeSpan ProbationSpanAfterDown { get; init; } = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ProbationSpanAfterDown = TimeSpan.FromSeconds(10);
 
     /// <summary>The shortest stay in Ejected.</summary>
-    public TimeSpan EjectedMin { get; init; } = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan EjectedMin = TimeSpan.FromSeconds(2);
 
     /// <summary>Up for this long forgives the repeats.</summary>
-    public TimeSpan Forgiveness { get; init; } = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan Forgiveness = TimeSpan.FromMinutes(10);
 
     /// <summary>How long a coordinator takes from <see cref="SlowStartFrom"/> to its full share.</summary>
-    public TimeSpan SlowStart { get; init; } = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(30);
 
     /// <summary>The share a coordinator starts with.</summary>
     public double SlowStartFrom { get; init; } = 0.1;
 
     /// <summary>How fast a peak of latency fades in the choice of a coordinator: a pause of one collection must not keep traffic
     /// away for long.</summary>
-    public TimeSpan LatencyDecay { get; init; } = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan LatencyDecay = TimeSpan.FromSeconds(2);
 
     /// <summary>How recent a success must be for a coordinator to count as demonstrably serving: one late probe round of
     /// an idle Up coordinator (5 s + 20 % + its timeout) must not lapse.</summary>
-    public TimeSpan SuccessWindow { get; init; } = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan SuccessWindow = TimeSpan.FromSeconds(8);
 
     /// <summary>The first reconnection's longest wait; doubled at every failure.</summary>
     public TimeSpan ReconnectMin { get; init; } = TimeSpan.FromMilliseconds(500);
@@ -102,16 +102,16 @@ public sealed record HealthOptions
     public TimeSpan LateAfter { get; init; } = TimeSpan.FromMilliseconds(80);
 
     /// <summary>Time for one probe.</summary>
-    public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Between two probe rounds in Probation, and between the first ones in Ejected.</summary>
-    public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Between two probe rounds in Up, and the longest in Ejected.</summary>
-    public TimeSpan ProbeIntervalMax { get; init; } = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ProbeIntervalMax = TimeSpan.FromSeconds(5);
 
     /// <summary>How far a probe's moment is spread, as a fraction, so that instances do not probe in step.</summary>
-    public double ProbeJitter { get; init; } = 0.2;
+    public const double ProbeJitter = 0.2;
 
     /// <summary>Up to so many replica sets are all covered by every probe round; beyond, the coverage rotates. 0 sends no probes.</summary>
     public int ProbeCoverage { get; init; } = 64;
@@ -120,5 +120,5 @@ public sealed record HealthOptions
     /// Requests per probe of a coordinator in service, because a served request proves the same as a probe. An idle coordinator gets one probe
     /// in each round.
     /// </summary>
-    public int RequestsPerProbe { get; init; } = 100;
+    public const int RequestsPerProbe = 100;
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Engines.Cassandra.Cql.Health;
 internal sealed class ProbeSchedule(HealthOptions options, Random random)
 {
     private TimeSpan _due;
-    private TimeSpan _interval = options.ProbeInterval;
+    private TimeSpan _interval = HealthOptions.ProbeInterval;
     private int _cursor;
 
     public bool IsDue(TimeSpan now) => now >= _due;
@@ -20,18 +20,18 @@ internal sealed class ProbeSchedule(HealthOptions options, Random random)
     {
         _interval = state switch
         {
-            CoordinatorState.Probation => options.ProbeInterval,
-            CoordinatorState.Ejected => TimeSpan.Min(_interval * 1.5, options.ProbeIntervalMax),
-            _ => options.ProbeIntervalMax,
+            CoordinatorState.Probation => HealthOptions.ProbeInterval,
+            CoordinatorState.Ejected => TimeSpan.Min(_interval * 1.5, HealthOptions.ProbeIntervalMax),
+            _ => HealthOptions.ProbeIntervalMax,
         };
-        double spread = 1 + (options.ProbeJitter * ((2 * random.NextDouble()) - 1));
+        double spread = 1 + (HealthOptions.ProbeJitter * ((2 * random.NextDouble()) - 1));
         _due = now + (_interval * spread);
     }
 
     /// <summary>The coordinator entered another state: the interval starts anew, the first round is due at once.</summary>
     public void Restart(TimeSpan now)
     {
-        _interval = options.ProbeInterval;
+        _interval = HealthOptions.ProbeInterval;
         _due = now;
     }
 
