@@ -33,7 +33,11 @@ public sealed record CassandraStoreOptions
     /// <summary>The default life of a session, for the checks of the cluster.</summary>
     public SessionTtl DefaultTtl { get; init; } = new(24 * 60 * 60);
 
-    /// <summary>Null for a store that has only Kask's table, and no <see cref="CassandraSessionStore.Entries"/>.</summary>
+    /// <summary>
+    /// The patterns of the keys of database 0 that this instance wants in the table of lightweight transactions. None has a line break.
+    /// An instance with an empty list still follows the patterns that are in force in the cluster.
+    /// </summary>
+    /// <value>Null for a store that has only Kask's table, and no <see cref="CassandraSessionStore.Entries"/>.</value>
     public IReadOnlyList<string>? AtomicKeys { get; init; }
 
     /// <summary>The configured deadline of a request. A line at the start warns if it is longer than the real one.</summary>

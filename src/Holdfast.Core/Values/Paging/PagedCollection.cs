@@ -19,7 +19,7 @@ public abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, in
 
     public sealed override long Size => root.Length;
 
-    public sealed override long TotalSize => PackedSizeOf(Count, Ordered.Top.Bytes);
+    public sealed override long TotalSize => PackedItems.NumberBytes + Ordered.Top.Bytes - ((long)Count * PackedRow.SavedBytes);
 
     public sealed override bool MayHaveGrown =>
         root.IsEmpty || TotalSize > Open(Kind, root, new(pager.Source, pager.Meter, pager.Limits)).TotalSize;
@@ -53,23 +53,15 @@ public abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, in
     {
         pager.Meter.DemandRoom(TotalSize + ((long)Count * spareBytes));
         pager.Meter.Hold(TotalSize);
-        return await PackAsync(Ordered.WalkAsync(Side.Left), Count, TotalSize);
-    }
-
-    /// <summary>Reads all items in parts of about a size. Only the branches stay in memory.</summary>
-    public async IAsyncEnumerable<CollectionValue> WalkAsync(int partBytes)
-    {
-        (List<Row> rows, var bytes, var left) = ([], 0L, Count);
+        var (packed, filled) = (new ItemPacker(Count * PackedRow.Items, TotalSize).Packed, PackedItems.NumberBytes);
         await foreach (var row in Ordered.WalkAsync(Side.Left))
         {
-            rows.Add(row);
-            (bytes, left) = (bytes + row.Bytes, left - 1);
-            if (bytes >= partBytes || left == 0)
-            {
-                yield return await PackAsync(rows.ToAsyncEnumerable(), rows.Count, PackedSizeOf(rows.Count, bytes));
-                (rows, bytes) = ([], 0);
-            }
+            ItemPacker packer = new(packed, filled);
+            Pack(row, ref packer);
+            filled = packer.Filled;
         }
+
+        return Unpack(packed);
     }
 
     /// <inheritdoc cref="Pager.SaveAsync"/>
@@ -96,20 +88,5 @@ public abstract class PagedCollection(Pager pager, ReadOnlyMemory<byte> root, in
     {
         pager.Meter.DemandRoom(rows * ReturnedRowBytes);
         pager.Meter.Hold(rows * ReturnedRowBytes);
-    }
-
-    private long PackedSizeOf(long rows, long bytes) => PackedItems.NumberBytes + bytes - (rows * PackedRow.SavedBytes);
-
-    private async ValueTask<CollectionValue> PackAsync(IAsyncEnumerable<Row> rows, int count, long size)
-    {
-        var (packed, filled) = (new ItemPacker(count * PackedRow.Items, size).Packed, PackedItems.NumberBytes);
-        await foreach (var row in rows)
-        {
-            ItemPacker packer = new(packed, filled);
-            Pack(row, ref packer);
-            filled = packer.Filled;
-        }
-
-        return Unpack(packed);
     }
 }

@@ -81,8 +81,6 @@ internal sealed class ClusterCore : ICoordinatorListener, IControlListener
 
     public ControlConnection Control { get; }
 
-    public IReadOnlyCollection<HostInfo> Hosts => _hosts.Hosts;
-
     /// <summary>Null until it is known.</summary>
     public ClusterTopology? Topology => _hosts.Hosts.Count == 0 ? null : new(
         [.. _hosts.Hosts.Select(host => host.DataCenter).Distinct().Order(StringComparer.Ordinal)],

@@ -234,10 +234,6 @@ public sealed class CqlCluster : IAsyncDisposable
 
     /// <summary>Tests whether the hosts that share keys with a host reach each other. Takes up to <see cref="CqlClusterOptions.Deadline"/>.</summary>
     /// <param name="address">The <see cref="CoordinatorStatus.Address"/> of a local host that is about to stop.</param>
-    public Task<PeerCheckResult> CheckPeersAsync(string address) => CheckPeersAsync(address, trustsTokenMap: true);
-
-    /// <summary>Tests whether the hosts that share keys with a host reach each other.</summary>
-    /// <param name="address">The <see cref="CoordinatorStatus.Address"/> of a local host that is about to stop.</param>
     /// <param name="trustsTokenMap">False if the cluster places keys in another way. Then all hosts are tested, and nothing is proven.</param>
     public Task<PeerCheckResult> CheckPeersAsync(string address, bool trustsTokenMap) => Read(core =>
     {

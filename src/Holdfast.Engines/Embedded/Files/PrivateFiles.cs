@@ -5,9 +5,6 @@ namespace Holdfast.Engines.Embedded.Files;
 /// <summary>Keeps other accounts of this machine out of the files that hold sessions.</summary>
 internal static class PrivateFiles
 {
-    /// <summary>From now on, only the current user can open files that this process creates. Windows has no umask.</summary>
-    public static void SetUmask() => Platform.Current.PrepareProcess();
-
     /// <summary>Removes the rights of other accounts from a folder and all its files and folders.</summary>
     /// <param name="folder">Symbolic links in it are not followed.</param>
     /// <param name="site">These keep their rights, and so does a folder that leads to the socket for clients.</param>

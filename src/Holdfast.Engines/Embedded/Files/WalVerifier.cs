@@ -21,13 +21,6 @@ internal static class WalVerifier
     private const int SectorBytes = 512; // the smallest unit that a disk writes
     private const uint MaskDelta = 0xA282EAD8;
 
-    /// <summary>Returns null if the log may be replayed as it is, or else the kind and the position of the damage.</summary>
-    /// <exception cref="IOException">The log cannot be read.</exception>
-    public static string? FindDamage(string path) => Check(path).Damage;
-
-    /// <inheritdoc cref="FindDamage(string)"/>
-    public static string? FindDamage(Stream log) => Check(log).Damage;
-
     /// <exception cref="IOException">The log cannot be read.</exception>
     public static LogCheck Check(string path)
     {

@@ -42,8 +42,6 @@ internal readonly record struct ListedLogout(
     /// <summary>Stands for records that are damaged or no longer there. Their time is unknown.</summary>
     public static ListedLogout Lost => new(ListedKind.Gap, AtMs: long.MaxValue);
 
-    public bool IsLost => AtMs == long.MaxValue;
-
     public static ListedLogout Read(ReadOnlyMemory<byte> record) =>
         RecordChecksum.IsValid(record.Span)
             ? new(

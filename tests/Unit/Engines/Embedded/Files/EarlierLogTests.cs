@@ -156,13 +156,13 @@ public sealed class EarlierLogTests : IDisposable
         for (int length = last; length <= whole.Length; length++)
         {
             File.WriteAllBytes(cut, whole[..length]);
-            Assert.Null(WalVerifier.FindDamage(cut));
+            Assert.Null(WalVerifier.Check(cut).Damage);
         }
 
         File.WriteAllBytes(cut, [.. whole, .. new byte[40_000]]); // room that was never written
-        Assert.Null(WalVerifier.FindDamage(cut));
+        Assert.Null(WalVerifier.Check(cut).Damage);
         File.WriteAllBytes(cut, [.. whole, .. new byte[40_000], 1]);
-        Assert.NotNull(WalVerifier.FindDamage(cut));
+        Assert.NotNull(WalVerifier.Check(cut).Damage);
     }
 
     [Fact]
