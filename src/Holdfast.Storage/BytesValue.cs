@@ -6,7 +6,7 @@ namespace Holdfast.Storage;
 /// <param name="bytes">Must not change any more.</param>
 /// <param name="endsAtMs">0 for never.</param>
 /// <param name="nowMs">The time of the read, by the store's clock.</param>
-public sealed class BytesValue(EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs, long version, long nowMs) : SessionValue
+public class BytesValue(EntryKind kind, ReadOnlyMemory<byte> bytes, long endsAtMs, long version, long nowMs) : SessionValue
 {
     /// <summary>Stands for a value that a <see cref="Snapshot"/> has left out.</summary>
     public static SessionValue Omitted { get; } = new BytesValue(default, default, 0, 0, 0);
@@ -26,6 +26,4 @@ public sealed class BytesValue(EntryKind kind, ReadOnlyMemory<byte> bytes, long 
         value = ToMemory().Span;
         return true;
     }
-
-    protected override void Dispose(bool disposing) { }
 }

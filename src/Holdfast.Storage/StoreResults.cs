@@ -159,5 +159,5 @@ public abstract class SessionValue : IDisposable
     }
 
     /// <summary>Gives the bytes back to the store; called once.</summary>
-    protected abstract void Dispose(bool disposing);
+    protected virtual void Dispose(bool disposing) { }
 }

@@ -92,7 +92,7 @@ public sealed class CassandraEngine(CassandraSettings settings, TimeProvider tim
             DataCenter = Store.Cluster.LocalDataCenter,
             Hosts = [.. stops.Hosts().Select(host => new HostView(host.Address, host.State.ToString(), host.Since, host.Reason))],
             WriteProblem = Store.Cluster.WriteProblem,
-            Warnings = [.. Store.Warnings.Select(warning => new EngineWarning(warning.Text, warning.LosesWrites))],
+            Warnings = Store.Warnings,
         };
     }
 

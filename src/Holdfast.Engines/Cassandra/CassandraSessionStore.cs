@@ -86,8 +86,8 @@ internal sealed class CassandraSessionStore : ITruncation, IWriteTimestamps, IAs
     public IEntryStore? Entries { get; }
 
     /// <summary>What the checks of the cluster find at present. Each warning is also logged when it begins.</summary>
-    public IReadOnlyList<ClusterWarning> Warnings =>
-        [.. _watch.Warnings(), .. (_patterns?.Warnings ?? []).Select(text => new ClusterWarning($"cassandra.atomic_keys: {text}", LosesWrites: false))];
+    public IReadOnlyList<EngineWarning> Warnings =>
+        [.. _watch.Warnings(), .. (_patterns?.Warnings ?? []).Select(text => new EngineWarning($"cassandra.atomic_keys: {text}", LosesWrites: false))];
 
     /// <summary>Null if deletes do not fall back.</summary>
     internal DeleteReach? DeleteReach => _deleteFallback?.Reach;

@@ -56,18 +56,18 @@ internal sealed class ClusterWatch : IAsyncDisposable
     /// <summary>For how long a node may be away without missing writes for good.</summary>
     public TimeSpan HintWindow => HostAbsences.Limit(_facts?.HintWindow, _facts?.GraceSeconds);
 
-    public IReadOnlyList<ClusterWarning> Warnings()
+    public IReadOnlyList<EngineWarning> Warnings()
     {
-        List<ClusterWarning> warnings =
+        List<EngineWarning> warnings =
         [
-            .. _findings.Select(finding => new ClusterWarning(
+            .. _findings.Select(finding => new EngineWarning(
                 $"{finding.Check}: {finding.Text}",
                 LosesWrites: finding.Subject == ClockCheck.ThisMachine
             )),
         ];
         if (_deletes?.Refusal is { } refusal)
         {
-            warnings.Add(new ClusterWarning($"{Check.Deletes}: {DeleteReach.Describe(refusal)}", LosesWrites: false));
+            warnings.Add(new EngineWarning($"{Check.Deletes}: {DeleteReach.Describe(refusal)}", LosesWrites: false));
         }
 
         return warnings;

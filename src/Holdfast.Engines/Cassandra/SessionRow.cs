@@ -40,5 +40,6 @@ internal sealed class CassandraSessionValue(CqlRows rows) : SessionValue
     {
         _rows?.Dispose();
         _rows = null;
+        base.Dispose(disposing);
     }
 }

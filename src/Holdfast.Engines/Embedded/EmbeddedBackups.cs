@@ -54,7 +54,7 @@ internal sealed class EmbeddedBackups(EmbeddedSessionStore store, TimeProvider t
 
         try
         {
-            await store.BackupAsync(directory, new ProgressRelay(report), cancellationToken);
+            await store.BackupAsync(directory, report, cancellationToken);
 
             // Only the status reads this entry, so a failed write does not fail the backup.
             var now = Encoding.UTF8.GetBytes(time.GetUtcNow().ToString("O", CultureInfo.InvariantCulture));

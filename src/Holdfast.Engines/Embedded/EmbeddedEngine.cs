@@ -166,7 +166,7 @@ public sealed class EmbeddedEngine(EmbeddedStoreOptions options, string? listing
         try
         {
             RestoredLogouts logouts = new(request.Choice, request.OldData, Schedule.Path, request.UndoesFlushes, time);
-            return await StoreBackup.RestoreAsync(request.Backup, options, new ProgressRelay(report), logouts, cancellationToken);
+            return await StoreBackup.RestoreAsync(request.Backup, options, cancellationToken, report, logouts);
         }
         catch (StoreOpenException failure)
         {

@@ -7,6 +7,7 @@ using Holdfast.Engines.Embedded.Journaling;
 using Holdfast.Engines.Embedded.Logouts;
 using Holdfast.Engines.Embedded.Renewals;
 using Holdfast.Engines.Embedded.RocksDb;
+using Holdfast.Engines.Features;
 using Holdfast.Storage;
 using Holdfast.Storage.Sealing;
 
@@ -233,7 +234,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     /// <param name="progress">Gets the number of bytes copied.</param>
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     /// <exception cref="IOException">The copy failed, or the folder is not empty.</exception>
-    public Task BackupAsync(string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken) =>
+    public Task BackupAsync(string directory, Action<CopyProgress> progress, CancellationToken cancellationToken) =>
         StoreBackup.WriteAsync(() => EndGenerationAsync("a backup"), _current, _directory, _minFreeBytes, _time.GetUtcNow(), directory, progress, cancellationToken);
 
     /// <summary>

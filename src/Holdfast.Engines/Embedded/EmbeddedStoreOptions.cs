@@ -75,8 +75,3 @@ public sealed class EmbeddedStoreOptions
 
 /// <summary>The store's folder cannot be used. The message contains the path, the cause and the remedy.</summary>
 public sealed class StoreOpenException(string message, Exception? innerException = null) : Exception(message, innerException);
-
-/// <summary>The progress of a backup or a restore.</summary>
-/// <param name="BytesDone">Bytes copied so far.</param>
-/// <param name="BytesTotal">Bytes in all.</param>
-public readonly record struct BackupProgress(long BytesDone, long BytesTotal);

@@ -60,6 +60,7 @@ internal sealed class StoredSessionValue : SessionValue
 
     protected override void Dispose(bool disposing)
     {
+        base.Dispose(disposing);
         if (_value is not null)
         {
             if (_isPooled)

@@ -23,7 +23,5 @@ internal sealed class UncopiedCollection(OldEntry found, long nowMs) : SessionVa
 
     public override void CopyTo(IBufferWriter<byte> destination) { }
 
-    protected override void Dispose(bool disposing) { }
-
     private static AttemptException NoRoom() => new(Attempt.Of(new(StoreOperation.Read, Arrivals.NoRoom().Result)));
 }

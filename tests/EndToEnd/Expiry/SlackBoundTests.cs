@@ -187,11 +187,7 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
     private async Task CrashAsync()
     {
         var (backup, data) = (_folder.Combine("backup"), Embedded.Path);
-        await ((EmbeddedSessionStore)_instances[0].Store).BackupAsync(
-            backup,
-            new Progress<BackupProgress>(),
-            CancellationToken.None
-        );
+        await ((EmbeddedSessionStore)_instances[0].Store).BackupAsync(backup, _ => { }, CancellationToken.None);
         await StopAsync();
         _crashes++;
         await StoreBackup.RestoreAsync(backup, Embedded, CancellationToken.None);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Engines;
 using Holdfast.Engines.Cassandra;
 using Holdfast.Engines.Cassandra.Cql;
 using Holdfast.Storage;
@@ -86,7 +87,7 @@ public sealed class ClusterWarningTests
     {
         using RequestSite site = new(store: s_short, diskWarnPercentage: percentage);
 
-        ClusterWarning warning = Assert.Single(site.Store!.Warnings);
+        EngineWarning warning = Assert.Single(site.Store!.Warnings);
 
         Assert.StartsWith(text, warning.Text, StringComparison.Ordinal);
         Assert.Equal((false, 1), (warning.LosesWrites, Count(site, text)));

@@ -58,25 +58,8 @@ internal sealed record AtomicRow(EntryKind Kind, byte[] Value, long EndsAtMs, lo
 }
 
 /// <summary>The value of a row. It keeps the row, so that a write that rests on it need not read again.</summary>
-internal sealed class AtomicValue(AtomicRow row, long nowMs) : SessionValue
+internal sealed class AtomicValue(AtomicRow row, long nowMs)
+    : BytesValue(row.Kind, row.Value, row.EndsAtMs, row.Version!.Value, nowMs)
 {
-    public AtomicRow Row => row;
-
-    public override int Length => row.Value.Length;
-
-    public override int TtlSecondsLeft => SessionTtl.Until(row.EndsAtMs, nowMs).Seconds;
-
-    public override Entry Entry => new(row.Kind, this, row.EndsAtMs, row.Version!.Value);
-
-    public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(row.Value);
-
-    public override ReadOnlyMemory<byte> ToMemory() => row.Value;
-
-    public override bool TryPeek(out ReadOnlySpan<byte> value)
-    {
-        value = row.Value;
-        return true;
-    }
-
-    protected override void Dispose(bool disposing) { }
+    public AtomicRow Row { get; } = row;
 }

@@ -6,6 +6,7 @@ using Holdfast.Engines.Embedded.Files;
 using Holdfast.Engines.Embedded.Journaling;
 using Holdfast.Engines.Embedded.Logouts;
 using Holdfast.Engines.Embedded.RocksDb;
+using Holdfast.Engines.Features;
 using Holdfast.Storage.Systems;
 
 namespace Holdfast.Engines.Embedded.Backup;
@@ -28,7 +29,7 @@ internal static class StoreBackup
     /// <param name="cancellationToken">Stops the backup and removes the copied files.</param>
     internal static async Task WriteAsync(
         Func<Task> endGeneration, CurrentDatabase current, DataDirectory store, long minFreeBytes, DateTimeOffset now, string directory,
-        IProgress<BackupProgress> progress, CancellationToken cancellationToken)
+        Action<CopyProgress> progress, CancellationToken cancellationToken)
     {
         string storeFolder = store.Path;
         Platform system = Platform.Current;
@@ -73,22 +74,14 @@ internal static class StoreBackup
     /// <param name="directory">The backup.</param>
     /// <param name="options">Contains the path of the new store.</param>
     /// <param name="cancellationToken">Stops the restore. The folder is then not a store and must be emptied.</param>
+    /// <param name="progress">Gets the number of bytes copied.</param>
+    /// <param name="logouts">Null to apply none.</param>
+    /// <returns>What the operator must know about the logouts.</returns>
     /// <exception cref="IOException">The backup is unfinished or damaged, or does not fit, or the target holds something.</exception>
     /// <exception cref="StoreOpenException">Another process holds the target.</exception>
-    public static Task RestoreAsync(string directory, EmbeddedStoreOptions options, CancellationToken cancellationToken) =>
-        RestoreAsync(directory, options, null, cancellationToken);
-
-    /// <summary>Makes a store from a backup, and reports the number of bytes copied.</summary>
-    /// <inheritdoc cref="RestoreAsync(string, EmbeddedStoreOptions, CancellationToken)"/>
-    public static Task RestoreAsync(
-        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, CancellationToken cancellationToken) =>
-        RestoreAsync(directory, options, progress, logouts: null, cancellationToken);
-
-    /// <summary>Makes a store from a backup, and applies the later logouts. Returns what the operator must know about them.</summary>
-    /// <param name="logouts">Null to apply none.</param>
-    /// <inheritdoc cref="RestoreAsync(string, EmbeddedStoreOptions, CancellationToken)" path="/exception"/>
-    internal static async Task<List<string>> RestoreAsync(
-        string directory, EmbeddedStoreOptions options, IProgress<BackupProgress>? progress, RestoredLogouts? logouts, CancellationToken cancellationToken)
+    public static async Task<List<string>> RestoreAsync(
+        string directory, EmbeddedStoreOptions options, CancellationToken cancellationToken, Action<CopyProgress>? progress = null,
+        RestoredLogouts? logouts = null)
     {
         RefuseSeries(directory);
         BackupManifest manifest = BackupManifest.Read(directory);
@@ -121,7 +114,7 @@ internal static class StoreBackup
         folder.Format.Write(manifest.Format); // the first start converts an old store
         return notes;
 
-        void Copied(long bytes) => progress?.Report(new BackupProgress(done = Math.Min(total, done + bytes), total));
+        void Copied(long bytes) => progress?.Invoke(new CopyProgress(done = Math.Min(total, done + bytes), total));
     }
 
     /// <summary>
@@ -182,7 +175,7 @@ internal static class StoreBackup
     }
 
     private static async Task CopyAsync(
-        FileInfo[] files, string directory, IProgress<BackupProgress> progress, CancellationToken cancellationToken)
+        FileInfo[] files, string directory, Action<CopyProgress> progress, CancellationToken cancellationToken)
     {
         bool made = !Directory.Exists(directory);
         AtomicFile.MakePrivateFolder(directory);
@@ -196,13 +189,13 @@ internal static class StoreBackup
         {
             long total = files.Sum(file => file.Length);
             long done = 0;
-            progress.Report(new BackupProgress(0, total));
+            progress(new CopyProgress(0, total));
             BackupManifest manifest = new();
             foreach (FileInfo file in files)
             {
                 string copy = Path.Combine(folder, file.Name);
                 manifest.Files.Add(file.Name, await VerifiedCopy.CopyAsync(
-                    file.FullName, copy, read => progress.Report(new BackupProgress(done += read, total)), cancellationToken));
+                    file.FullName, copy, read => progress(new CopyProgress(done += read, total)), cancellationToken));
                 copies.Add(copy);
             }
 

@@ -157,8 +157,6 @@ internal sealed class RemoteEntry(OldStore old, SessionKey key, OldEntry found, 
 
     public override void CopyTo(IBufferWriter<byte> destination) { }
 
-    protected override void Dispose(bool disposing) { }
-
     private void Record(List<OldStep> steps, OldStep step)
     {
         Transaction.Hold(OverheadBytes + Key.Utf8.Length + step.Arguments.Sum(argument => argument.Length()));

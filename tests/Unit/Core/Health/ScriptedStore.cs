@@ -84,9 +84,5 @@ internal sealed class ScriptedStore() : FakeTable(new FakeTimeProvider())
         public override int TtlSecondsLeft => 1;
 
         public override void CopyTo(IBufferWriter<byte> destination) => destination.Write(value);
-
-        protected override void Dispose(bool disposing)
-        {
-        }
     }
 }

@@ -33,7 +33,7 @@ public sealed class EncryptionTests : IDisposable
                 await store.Touch($"KEYMARKER{i + 2}", ttlSeconds: 1_000);
             }
 
-            await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
+            await store.BackupAsync(backup, _ => { }, CancellationToken.None);
             await store.Set("KEYMARKER", "VALUEMARKER");
             Assert.Equal("VALUEMARKER2", await store.Get("KEYMARKER2"));
         }

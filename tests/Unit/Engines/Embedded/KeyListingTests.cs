@@ -70,7 +70,7 @@ public sealed class KeyListingTests : IDisposable
         await using var store = _folder.Open(change: options => options.ListingSecret = lists ? s_secret : default);
         await store.Commit(Put(Key("b", database), "v", kind: kind));
 
-        await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
+        await store.BackupAsync(backup, _ => { }, CancellationToken.None);
         await StoreBackup.RestoreAsync(backup, restored.Options, CancellationToken.None);
 
         await using var copy = restored.Open();

@@ -62,7 +62,7 @@ public sealed class RecordFamilyTests
             Assert.Equal(StoreStatus.Ok, await store.Commit([Put(Key("user"), "in"), .. puts]));
             Assert.Equal(1, await store.Count(0));
             Assert.Equal(StoreStatus.Ok, await store.Commit([.. Enumerable.Range(0, Databases.Count).Select(Flush)]));
-            await store.BackupAsync(backup, new Progress<BackupProgress>(), default);
+            await store.BackupAsync(backup, _ => { }, default);
         }
 
         await StoreBackup.RestoreAsync(backup, restored.Options, default);

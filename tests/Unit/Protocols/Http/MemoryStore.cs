@@ -147,9 +147,5 @@ internal sealed class MemoryStore(TimeProvider time) : FakeTable(time)
 
             destination.Write(value.AsSpan(value.Length / 2));
         }
-
-        protected override void Dispose(bool disposing)
-        {
-        }
     }
 }

@@ -52,8 +52,8 @@ public sealed class MoreDatabasesTests : IDisposable
         await store.Commit(Flush(16), new(Storage.ChangeKind.Delete, Key("a", 17)), Put(Key("a", 15), "v"));
         await store.Commit(Put(Key("a", 16), "high"));
 
-        await store.BackupAsync(backup, new Progress<BackupProgress>(), default);
-        await StoreBackup.RestoreAsync(backup, other.Options, new Progress<BackupProgress>(), default);
+        await store.BackupAsync(backup, _ => { }, default);
+        await StoreBackup.RestoreAsync(backup, other.Options, default);
         await using var restored = other.Open();
         Assert.Equal("high", await restored.Text(Key("a", 16)));
     }

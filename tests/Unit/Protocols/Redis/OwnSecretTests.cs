@@ -48,7 +48,7 @@ public sealed class OwnSecretTests : IDisposable
             NullLogger<EmbeddedSessionStore>.Instance
         );
 
-        await store.BackupAsync(_folder.Combine("backup"), new Progress<BackupProgress>(), default);
+        await store.BackupAsync(_folder.Combine("backup"), _ => { }, default);
 
         var secret = await File.ReadAllBytesAsync(Secret);
         var files = Directory.GetFiles(_folder.Combine("backup"), "*", SearchOption.AllDirectories);

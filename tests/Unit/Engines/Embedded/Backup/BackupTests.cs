@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Engines.Embedded.Backup;
+using Holdfast.Engines.Features;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -28,7 +29,7 @@ public sealed class BackupTests : IDisposable
         }
 
         await store.Delete("key5");
-        await store.BackupAsync(Target, progress, CancellationToken.None);
+        await store.BackupAsync(Target, progress.Report, CancellationToken.None);
         await store.Set("key6", "after the backup");
         _time.Advance(TimeSpan.FromSeconds(100));
         await StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None);
@@ -61,7 +62,7 @@ public sealed class BackupTests : IDisposable
                 }
             },
             CancellationToken.None);
-        await store.BackupAsync(Target, new Collected(), CancellationToken.None);
+        await store.BackupAsync(Target, new Collected().Report, CancellationToken.None);
         await done.CancelAsync();
         await writer;
 
@@ -82,11 +83,11 @@ public sealed class BackupTests : IDisposable
         Directory.CreateDirectory(Target);
         File.WriteAllText(Path.Combine(Target, "thesis.txt"), "the only copy");
 
-        await Assert.ThrowsAsync<IOException>(() => store.BackupAsync(Target, new Collected(), CancellationToken.None));
+        await Assert.ThrowsAsync<IOException>(() => store.BackupAsync(Target, new Collected().Report, CancellationToken.None));
         Assert.Equal(["thesis.txt"], Directory.GetFileSystemEntries(Target).Select(Path.GetFileName));
 
         string good = Path.Combine(_folder.Path, "good");
-        await store.BackupAsync(good, new Collected(), CancellationToken.None);
+        await store.BackupAsync(good, new Collected().Report, CancellationToken.None);
         Directory.CreateDirectory(Elsewhere.Path);
         File.WriteAllText(Path.Combine(Elsewhere.Path, "thesis.txt"), "the only copy");
         await Assert.ThrowsAsync<IOException>(
@@ -103,7 +104,7 @@ public sealed class BackupTests : IDisposable
             await store.Set($"key{i}", new string('x', 500));
         }
 
-        await store.BackupAsync(Target, new Collected(), CancellationToken.None);
+        await store.BackupAsync(Target, new Collected().Report, CancellationToken.None);
         string table = Directory.GetFiles(Target, "*.sst").Max()!;
         byte[] bytes = File.ReadAllBytes(table);
         bytes[^20] ^= 1;
@@ -128,7 +129,7 @@ public sealed class BackupTests : IDisposable
         using CancellationTokenSource gaveUp = new();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => store.BackupAsync(Target, new Collected(gaveUp.Cancel), gaveUp.Token));
+            () => store.BackupAsync(Target, new Collected(gaveUp.Cancel).Report, gaveUp.Token));
 
         Assert.False(Directory.Exists(Target));
         Assert.False(Directory.Exists(Path.Combine(_folder.Data, "backup-in-progress")));
@@ -175,7 +176,7 @@ public sealed class BackupTests : IDisposable
             }
         });
 
-        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => store.BackupAsync(Target, progress, gaveUp.Token));
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(() => store.BackupAsync(Target, progress.Report, gaveUp.Token));
 
         Assert.True(collides ? failure is IOException : failure is OperationCanceledException, $"{failure}");
         Assert.Equal([theirs], Directory.GetFileSystemEntries(Target));
@@ -188,7 +189,7 @@ public sealed class BackupTests : IDisposable
         await using EmbeddedSessionStore store = _folder.Open(_time, options => options.MinFreeBytes = long.MaxValue / 2);
 
         IOException refusal = await Assert.ThrowsAsync<IOException>(
-            () => store.BackupAsync(Target, new Collected(), CancellationToken.None));
+            () => store.BackupAsync(Target, new Collected().Report, CancellationToken.None));
 
         Assert.Contains(Target, refusal.Message, StringComparison.Ordinal);
         Assert.Contains("storage.embedded.min_free_bytes", refusal.Message, StringComparison.Ordinal);
@@ -210,7 +211,7 @@ public sealed class BackupTests : IDisposable
         string[] before = Entries();
 
         IOException refusal = await Assert.ThrowsAsync<IOException>(
-            () => store.BackupAsync(Path.Combine(_folder.Path, target), new Collected(), CancellationToken.None));
+            () => store.BackupAsync(Path.Combine(_folder.Path, target), new Collected().Report, CancellationToken.None));
 
         Assert.Contains("lies in the data folder", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(before, Entries());
@@ -227,7 +228,7 @@ public sealed class BackupTests : IDisposable
         Directory.CreateDirectory(Target);
         Permissions.Set(Target, "rwxrwxrwx");
 
-        await store.BackupAsync(Target, new Collected(), CancellationToken.None);
+        await store.BackupAsync(Target, new Collected().Report, CancellationToken.None);
 
         Assert.All(Directory.GetFiles(Target), file => Assert.Equal("rw-------", Permissions.Of(file)));
     }
@@ -260,7 +261,7 @@ public sealed class BackupTests : IDisposable
             }
         });
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => store.BackupAsync(Target, progress, gaveUp.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => store.BackupAsync(Target, progress.Report, gaveUp.Token));
 
         Assert.NotEmpty(files);
         Assert.Equal(files.Length, Directory.GetFiles(victim).Length);
@@ -272,7 +273,7 @@ public sealed class BackupTests : IDisposable
     {
         await using EmbeddedSessionStore store = _folder.Open(_time);
         await store.Set("key", "value");
-        await store.BackupAsync(Target, new Collected(), CancellationToken.None);
+        await store.BackupAsync(Target, new Collected().Report, CancellationToken.None);
         using (DataDirectory.Claim(Elsewhere.Path))
         {
             StoreOpenException second = await Assert.ThrowsAsync<StoreOpenException>(
@@ -313,11 +314,11 @@ public sealed class BackupTests : IDisposable
         }
     }
 
-    private sealed class Collected(Action? onReport = null) : IProgress<BackupProgress>
+    private sealed class Collected(Action? onReport = null)
     {
-        public BackupProgress Last { get; private set; }
+        public CopyProgress Last { get; private set; } = new(0, 0);
 
-        public void Report(BackupProgress value)
+        public void Report(CopyProgress value)
         {
             Last = value;
             onReport?.Invoke();

@@ -38,7 +38,7 @@ public sealed class PagedBackupTests : IDisposable
     private async Task<int> BackUpAndRestoreAsync(EmbeddedSessionStore store)
     {
         var backup = Path.Combine(_folder.Path, "backup");
-        await store.BackupAsync(backup, new Progress<BackupProgress>(), default);
+        await store.BackupAsync(backup, _ => { }, default);
         await StoreBackup.RestoreAsync(backup, _restored.Options, default);
         return BackupManifest.Read(backup).Format;
     }

@@ -30,7 +30,7 @@ public sealed class OldEditTests : IDisposable
         await using var store = _folder.Open();
         await AssertListAsync(store, "1234");
 
-        await store.BackupAsync(BackupPath, new Progress<BackupProgress>(), default);
+        await store.BackupAsync(BackupPath, _ => { }, default);
         await StoreBackup.RestoreAsync(BackupPath, other.Options, default);
 
         await using var restored = other.Open(change: options => options.CacheBytes = 0);

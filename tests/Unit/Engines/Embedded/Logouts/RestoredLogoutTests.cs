@@ -206,7 +206,7 @@ public sealed class RestoredLogoutTests : IDisposable
         store.Commit([.. users.Select(user => new Change(ChangeKind.Delete, Key(user)))]);
 
     private Task BackUpAsync(EmbeddedSessionStore store) =>
-        store.BackupAsync(Path.Combine(Backups, "monday"), new Progress<BackupProgress>(), CancellationToken.None);
+        store.BackupAsync(Path.Combine(Backups, "monday"), _ => { }, CancellationToken.None);
 
     private LogoutsSinceBackup FindSince(string oldData) =>
         LogoutsSinceBackup.Find(Path.Combine(Backups, "monday"), Path.Combine(Backups, "new", "data"), oldData, backups: null);
@@ -219,9 +219,8 @@ public sealed class RestoredLogoutTests : IDisposable
         StoreBackup.RestoreAsync(
             Path.Combine(Backups, "monday"),
             _folder.Options,
-            progress: null,
-            new RestoredLogouts(choice, oldData, Backups: null, undoesFlushes, _time),
-            CancellationToken.None
+            CancellationToken.None,
+            logouts: new RestoredLogouts(choice, oldData, Backups: null, undoesFlushes, _time)
         );
 
     private async Task<string[]> FindAsync(params string[] keys)

@@ -47,7 +47,7 @@ public sealed class CheapRenewalTests : IDisposable
             await store.Commit(Put(s_key, "v"));
             await store.Renew(s_key, LifeMs);
             await store.Renew(s_key, lastLifeMs);
-            await store.BackupAsync(Path.Combine(crashed.Path, "disk"), new Progress<BackupProgress>(), CancellationToken.None);
+            await store.BackupAsync(Path.Combine(crashed.Path, "disk"), _ => { }, CancellationToken.None);
         }
 
         await StoreBackup.RestoreAsync(Path.Combine(crashed.Path, "disk"), crashed.Options, CancellationToken.None);
@@ -82,7 +82,7 @@ public sealed class CheapRenewalTests : IDisposable
             await store.Read(key); // into the cache
         }
 
-        await store.BackupAsync(Path.Combine(crashed.Path, "disk"), new Progress<BackupProgress>(), CancellationToken.None);
+        await store.BackupAsync(Path.Combine(crashed.Path, "disk"), _ => { }, CancellationToken.None);
         await StoreBackup.RestoreAsync(Path.Combine(crashed.Path, "disk"), crashed.Options, CancellationToken.None);
         await using var disk = crashed.Open(_time);
 
@@ -113,7 +113,7 @@ public sealed class CheapRenewalTests : IDisposable
         {
             using DataFolder crashed = new();
             var backup = Path.Combine(crashed.Path, "disk");
-            await store.BackupAsync(backup, new Progress<BackupProgress>(), CancellationToken.None);
+            await store.BackupAsync(backup, _ => { }, CancellationToken.None);
             await StoreBackup.RestoreAsync(backup, crashed.Options, CancellationToken.None);
             await using var disk = crashed.Open(_time);
             return (await Task.WhenAll(keys.Select(disk.Read))).Count(entry => entry!.Value.EndsAtMs == end);
