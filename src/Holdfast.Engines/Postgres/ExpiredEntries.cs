@@ -121,14 +121,20 @@ internal sealed class ExpiredEntries(
         foreach (SessionKey[] batch in keys.Distinct().Chunk(BatchRows))
         {
             byte[][] rowKeys = Array.ConvertAll(batch, RowKeyOf);
-            List<byte[]> deleted = [];
-            WriteResult result = await chores
-                .RunAsync(
-                    async (connection, primary) =>
-                        deleted = await DeleteAsync(connection, primary, rowKeys).ConfigureAwait(false),
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            (WriteResult result, List<byte[]> deleted) = await chores.QueryAsync(
+                () =>
+                    [
+                        Statement(
+                            RemoveSql,
+                            Value(clock.Read().CertainMs),
+                            Value(rowKeys),
+                            Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))),
+                            Value(Array.ConvertAll(rowKeys, RowKeys.DatabaseLockOf))
+                        ),
+                    ],
+                row => row.GetFieldValue<byte[]>(0),
+                cancellationToken
+            );
             if (result.Status != StoreStatus.Ok)
             {
                 return new(result, removed);
@@ -138,29 +144,5 @@ internal sealed class ExpiredEntries(
         }
 
         return new(WriteResult.Ok, removed);
-    }
-
-    private async Task<List<byte[]>> DeleteAsync(NpgsqlConnection connection, Primary primary, byte[][] rowKeys)
-    {
-        await using NpgsqlBatch transaction = connection.Transaction(
-            primary.Guard(),
-            Statement(
-                RemoveSql,
-                Value(clock.Read().CertainMs),
-                Value(rowKeys),
-                Value(Array.ConvertAll(rowKeys, key => RowKeys.LockOf(key))),
-                Value(Array.ConvertAll(rowKeys, RowKeys.DatabaseLockOf))
-            )
-        );
-        await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync().ConfigureAwait(false);
-        await primary.ConfirmAsync(row).ConfigureAwait(false);
-        List<byte[]> deleted = [];
-        while (await row.ReadAsync().ConfigureAwait(false))
-        {
-            deleted.Add(row.GetFieldValue<byte[]>(0));
-        }
-
-        await row.NextResultAsync().ConfigureAwait(false); // the commit
-        return deleted;
     }
 }

@@ -1,5 +1,3 @@
-using Holdfast.Engines.Postgres.Connecting;
-using Holdfast.Engines.Postgres.Hosts;
 using Holdfast.Engines.Postgres.Requests;
 using Holdfast.Engines.Postgres.Tables;
 using Holdfast.Storage;
@@ -57,18 +55,19 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Va
     /// <summary>Counts the first rows exactly, and extrapolates from the last key, because hashes are spread evenly.</summary>
     public async ValueTask<KeyCount> CountAsync(int database, CancellationToken cancellationToken)
     {
-        KeyCount count = default;
-        WriteResult result = await QueryAsync(CountSql, database, 0, KeyCount.ExactUpTo + 1, ReadAsync, cancellationToken)
-            .ConfigureAwait(false);
-        return count with { Result = result };
+        (WriteResult result, List<KeyCount> counts) = await QueryAsync(
+            () => LiveRowsOf(CountSql, database, 0, KeyCount.ExactUpTo + 1),
+            ReadCount,
+            cancellationToken
+        );
+        return counts.FirstOrDefault() with { Result = result };
 
-        async Task ReadAsync(NpgsqlDataReader row)
+        static KeyCount ReadCount(NpgsqlDataReader row)
         {
-            await row.ReadAsync(CancellationToken.None).ConfigureAwait(false);
             long keys = row.GetInt64(0);
             double share =
                 keys > KeyCount.ExactUpTo ? (RowKeys.PositionOf(row.GetFieldValue<byte[]>(2)) + 1.0) / RowKeys.Positions : 1;
-            count = new KeyCount(WriteResult.Ok, (long)(keys / share), (long)(row.GetInt64(1) / share))
+            return new KeyCount(WriteResult.Ok, (long)(keys / share), (long)(row.GetInt64(1) / share))
             {
                 Bytes = (long)(row.GetInt64(3) / share),
             };
@@ -77,112 +76,70 @@ internal sealed class KeyListing(Opening opening, Chores chores, IdSeal? ids, Va
 
     public async ValueTask<KeyPage> ListAsync(int database, long cursor, int count, CancellationToken cancellationToken)
     {
-        KeyPageBuilder page = new(ids, secrets, count);
-        WriteResult result = await QueryAsync(ListSql, database, cursor, count + SpareRows, ReadAsync, cancellationToken)
-            .ConfigureAwait(false);
-        return page.ToPage(result);
-
-        async Task ReadAsync(NpgsqlDataReader rows)
-        {
-            page = new(ids, secrets, count); // the statement may be repeated
-            bool hasRoom = true;
-            while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
-            {
-                byte[] key = rows.GetFieldValue<byte[]>(0);
-                hasRoom = page.TryAdd(RowKeys.PositionOf(key), key, rows.GetInt64(1), rows.GetFieldValue<byte[]>(2));
-            }
-        }
+        (WriteResult result, KeyPageBuilder listed) = await ReadPageAsync(
+            () => LiveRowsOf(ListSql, database, cursor, count + SpareRows),
+            () => new KeyPageBuilder(ids, secrets, count),
+            (page, key, row) => page.TryAdd(RowKeys.PositionOf(key), key, row.GetInt64(1), row.GetFieldValue<byte[]>(2)),
+            cancellationToken
+        );
+        return listed.ToPage(result);
     }
 
     public async ValueTask<SealedPage> ExportAsync(int database, long cursor, CancellationToken cancellationToken)
     {
-        const int Rows = SealedPageBuilder.MostEntries + SpareRows;
-        SealedPageBuilder page = new();
-        WriteResult result = await QueryAsync(ExportSql, database, cursor, Rows, ReadAsync, cancellationToken)
-            .ConfigureAwait(false);
-        return page.ToPage(result);
-
-        async Task ReadAsync(NpgsqlDataReader rows)
-        {
-            page = new(); // the statement may be repeated
-            bool hasRoom = true;
-            while (hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
-            {
-                byte[] key = rows.GetFieldValue<byte[]>(0);
-                hasRoom = page.TryAdd(
-                    RowKeys.PositionOf(key),
-                    RowKeys.NameOf(key),
-                    rows.GetInt64(1),
-                    rows.GetFieldValue<byte[]>(2)
-                );
-            }
-        }
+        (WriteResult result, SealedPageBuilder exported) = await ReadPageAsync(
+            () => LiveRowsOf(ExportSql, database, cursor, SealedPageBuilder.MostEntries + SpareRows),
+            () => new SealedPageBuilder(),
+            (page, key, row) =>
+                page.TryAdd(RowKeys.PositionOf(key), RowKeys.NameOf(key), row.GetInt64(1), row.GetFieldValue<byte[]>(2)),
+            cancellationToken
+        );
+        return exported.ToPage(result);
     }
 
     public async ValueTask<(WriteResult Result, IReadOnlyList<int> Databases)> FindHighAsync(CancellationToken cancellationToken)
     {
-        List<int?> found = [];
-        WriteResult result = await QueryAsync(
-                () => Statement(HighSql, Value(RowKeys.StartOf(Databases.Count))),
-                ReadAsync,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return (result, [.. found.OfType<int>()]);
-
-        async Task ReadAsync(NpgsqlDataReader rows)
-        {
-            found.Clear(); // the statement may be repeated
-            while (await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false))
-            {
-                found.Add(DatabaseCode.Read(rows.GetFieldValue<byte[]>(0)));
-            }
-        }
-    }
-
-    private Task<WriteResult> QueryAsync(
-        string sql,
-        int database,
-        long position,
-        int limit,
-        Func<NpgsqlDataReader, Task> read,
-        CancellationToken cancellationToken
-    ) =>
-        QueryAsync(
-            () =>
-                Statement(
-                    sql,
-                    Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
-                    Value(DatabaseCode.After(database)),
-                    Value(nowMs()),
-                    Value(limit)
-                ),
-            read,
+        (WriteResult result, List<int?> found) = await QueryAsync(
+            () => Statement(HighSql, Value(RowKeys.StartOf(Databases.Count))),
+            row => DatabaseCode.Read(row.GetFieldValue<byte[]>(0)),
             cancellationToken
         );
-
-    public async Task<WriteResult> QueryAsync(
-        Func<NpgsqlBatchCommand> statement,
-        Func<NpgsqlDataReader, Task> read,
-        CancellationToken cancellationToken
-    )
-    {
-        // A statement may take long, but a primary is awaited only as long as for any request.
-        if (await opening.WaitForPrimaryAsync(cancellationToken).ConfigureAwait(false) is { } obstacle)
-        {
-            return WriteResult.Unavailable(obstacle);
-        }
-
-        return await chores.RunAsync(RunAsync, cancellationToken).ConfigureAwait(false);
-
-        async Task RunAsync(NpgsqlConnection connection, Primary primary)
-        {
-            await using NpgsqlBatch transaction = connection.Transaction(primary.Guard(), statement());
-            await using NpgsqlDataReader rows = await transaction
-                .ExecuteReaderAsync(CancellationToken.None)
-                .ConfigureAwait(false);
-            await primary.ConfirmAsync(rows).ConfigureAwait(false);
-            await read(rows).ConfigureAwait(false);
-        }
+        return (result, [.. found.OfType<int>()]);
     }
+
+    /// <summary>Returns all rows. A statement may take long, but a primary is awaited only as long as for any request.</summary>
+    public async Task<(WriteResult Result, List<T> Rows)> QueryAsync<T>(
+        Func<NpgsqlBatchCommand> statement,
+        Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken
+    ) =>
+        await opening.WaitForPrimaryAsync(cancellationToken) is { } obstacle
+            ? (WriteResult.Unavailable(obstacle), [])
+            : await chores.QueryAsync(() => [statement()], read, cancellationToken);
+
+    /// <summary>Like <see cref="QueryAsync"/>, but ends when the page is full.</summary>
+    /// <param name="tryAdd">Gets the first column, which is the key, and the row.</param>
+    public async Task<(WriteResult Result, TPage Page)> ReadPageAsync<TPage>(
+        Func<NpgsqlBatchCommand> statement,
+        Func<TPage> create,
+        Func<TPage, byte[], NpgsqlDataReader, bool> tryAdd,
+        CancellationToken cancellationToken
+    ) =>
+        await opening.WaitForPrimaryAsync(cancellationToken) is { } obstacle
+            ? (WriteResult.Unavailable(obstacle), create())
+            : await chores.QueryAsync(
+                () => [statement()],
+                create,
+                (page, row) => tryAdd(page, row.GetFieldValue<byte[]>(0), row),
+                cancellationToken
+            );
+
+    private NpgsqlBatchCommand LiveRowsOf(string sql, int database, long position, int limit) =>
+        Statement(
+            sql,
+            Value(RowKeys.BoundAt(database, Math.Max(position, 0))),
+            Value(DatabaseCode.After(database)),
+            Value(nowMs()),
+            Value(limit)
+        );
 }

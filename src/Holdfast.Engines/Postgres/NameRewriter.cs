@@ -1,6 +1,4 @@
 using System.Security.Cryptography;
-using Holdfast.Engines.Postgres.Connecting;
-using Holdfast.Engines.Postgres.Hosts;
 using Holdfast.Engines.Postgres.Requests;
 using Holdfast.Engines.Postgres.Tables;
 using Holdfast.Storage;
@@ -85,7 +83,8 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, ValueSecrets secr
         byte[] after = [];
         while (true)
         {
-            (WriteResult result, List<Row> rows) = await QueryAsync(
+            (WriteResult result, List<Row> rows) = await chores
+                .QueryAsync(
                     () => [Statement(ReadSql, Value(rowKeys), Value(after))],
                     row => new Row(row.GetFieldValue<byte[]>(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)),
                     cancellationToken
@@ -166,7 +165,8 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, ValueSecrets secr
         for (int attempt = 0; attempt < Attempts && changed < rows; attempt++)
         {
             await Task.Delay(s_pause * attempt, time, cancellationToken).ConfigureAwait(false);
-            (WriteResult result, List<int> updated) = await QueryAsync(statements, row => row.GetInt32(0), cancellationToken)
+            (WriteResult result, List<int> updated) = await chores
+                .QueryAsync(statements, row => row.GetInt32(0), cancellationToken)
                 .ConfigureAwait(false);
             if (result.Status != StoreStatus.Ok)
             {
@@ -177,30 +177,6 @@ internal sealed class NameRewriter(Chores chores, IdSeal? ids, ValueSecrets secr
         }
 
         return (WriteResult.Ok, changed);
-    }
-
-    private async Task<(WriteResult Result, List<T> Rows)> QueryAsync<T>(
-        Func<NpgsqlBatchCommand[]> statements,
-        Func<NpgsqlDataReader, T> read,
-        CancellationToken cancellationToken
-    )
-    {
-        List<T> found = [];
-        return (await chores.RunAsync(RunAsync, cancellationToken).ConfigureAwait(false), found);
-
-        async Task RunAsync(NpgsqlConnection connection, Primary primary)
-        {
-            await using NpgsqlBatch transaction = connection.Transaction([primary.Guard(), .. statements()]);
-            await using NpgsqlDataReader row = await transaction.ExecuteReaderAsync(CancellationToken.None).ConfigureAwait(false);
-            await primary.ConfirmAsync(row).ConfigureAwait(false);
-            found.Clear(); // the statement may be repeated
-            while (await row.ReadAsync(CancellationToken.None).ConfigureAwait(false))
-            {
-                found.Add(read(row));
-            }
-
-            await row.NextResultAsync(CancellationToken.None).ConfigureAwait(false); // the commit
-        }
     }
 
     private sealed record Row(byte[] Key, long Version, byte[] Entry)

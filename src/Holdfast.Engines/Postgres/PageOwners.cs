@@ -1,7 +1,6 @@
 using Holdfast.Engines.Postgres.Tables;
 using Holdfast.Storage;
 using Holdfast.Storage.Sealing;
-using Npgsql;
 using static Holdfast.Engines.Postgres.Connecting.Commands;
 
 namespace Holdfast.Engines.Postgres;
@@ -19,29 +18,17 @@ internal sealed class PageOwners(KeyListing listing) : IPageOwners
         CancellationToken cancellationToken
     )
     {
-        OwnerPageBuilder page = new();
         (byte[] from, byte[] to) = (
             RowKeys.BoundAt(database: null, cursor),
             RowKeys.BoundAt(database: null, OwnerKey.EndPosition)
         );
-        WriteResult result = await listing
-            .QueryAsync(
-                () => Statement(ListSql, Value(from), Value(to), Value(OwnerPageBuilder.MostEntries + KeyListing.SpareRows)),
-                ReadAsync,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return page.ToPage(result);
-
-        async Task ReadAsync(NpgsqlDataReader rows)
-        {
-            page = new(); // the statement may be repeated
-            for (bool hasRoom = true; hasRoom && await rows.ReadAsync(CancellationToken.None).ConfigureAwait(false); )
-            {
-                byte[] key = rows.GetFieldValue<byte[]>(0);
-                hasRoom = page.TryAdd(RowKeys.PositionOf(key), key);
-            }
-        }
+        (WriteResult result, OwnerPageBuilder listed) = await listing.ReadPageAsync(
+            () => Statement(ListSql, Value(from), Value(to), Value(OwnerPageBuilder.MostEntries + KeyListing.SpareRows)),
+            () => new OwnerPageBuilder(),
+            (page, key, _) => page.TryAdd(RowKeys.PositionOf(key), key),
+            cancellationToken
+        );
+        return listed.ToPage(result);
     }
 
     public async ValueTask<(WriteResult Result, long? Collection)> FindCollectionAsync(
@@ -50,24 +37,14 @@ internal sealed class PageOwners(KeyListing listing) : IPageOwners
         CancellationToken cancellationToken
     )
     {
-        byte[]? start = null;
-        WriteResult result = await listing
-            .QueryAsync(
-                () =>
-                    Statement(
-                        FindSql,
-                        Value(RowKeys.Of(database, name)),
-                        Value(Cipher.NonceBytes + EntryKinds.CollectionIdBytes)
-                    ),
-                ReadAsync,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
+        (WriteResult result, List<byte[]> roots) = await listing.QueryAsync(
+            () => Statement(FindSql, Value(RowKeys.Of(database, name)), Value(Cipher.NonceBytes + EntryKinds.CollectionIdBytes)),
+            row => row.GetFieldValue<byte[]>(0),
+            cancellationToken
+        );
+        byte[]? start = roots.FirstOrDefault();
         return start is null || EntryHeader.TryRead(start, out _)
             ? (result, EntrySeal.CollectionOf(start))
             : (WriteResult.Damaged("the root of a collection is damaged, or from a later version"), null);
-
-        async Task ReadAsync(NpgsqlDataReader row) =>
-            start = await row.ReadAsync(CancellationToken.None).ConfigureAwait(false) ? row.GetFieldValue<byte[]>(0) : null;
     }
 }
