@@ -43,9 +43,7 @@ internal static class SettingFormat
         $"a whole number from {minimum} to {maximum}",
         minimum, maximum, Amounts.ParseWhole, number => (int)number, value => value);
 
-    public static SettingFormat<int?> OptionalInteger(int minimum, int maximum) => Number<int?>(
-        $"a whole number from {minimum} to {maximum}",
-        minimum, maximum, Amounts.ParseWhole, number => (int)number, value => value);
+    public static SettingFormat<int?> OptionalInteger(int minimum, int maximum) => Optional(Integer(minimum, maximum));
 
     /// <summary>For Kask's keys that end in <c>_ms</c>. A number without a unit is in milliseconds.</summary>
     public static SettingFormat<TimeSpan> Milliseconds(int minimum, int maximum) => Number(
@@ -60,10 +58,7 @@ internal static class SettingFormat
         value => value.Seconds, Amounts.ExplainTime);
 
     /// <inheritdoc cref="Seconds"/>
-    public static SettingFormat<SessionTtl?> OptionalSeconds(string meaningOfZero) => Number<SessionTtl?>(
-        Seconds(meaningOfZero).Description,
-        0, SessionTtl.MaxSeconds, text => ParseTimeIn(1_000, text), number => new SessionTtl((int)number),
-        value => value?.Seconds, Amounts.ExplainTime);
+    public static SettingFormat<SessionTtl?> OptionalSeconds(string meaningOfZero) => Optional(Seconds(meaningOfZero));
 
     public static SettingFormat<TimeOfDay?> OptionalTimeOfDay() => Scalar<TimeOfDay?>(
         "a time of day such as 02:30, 02:30 UTC or 02:30 Europe/Berlin",
@@ -116,15 +111,7 @@ internal static class SettingFormat
         value => value ? "true" : "false");
 
     /// <summary>For a setting whose default is neither true nor false.</summary>
-    public static SettingFormat<bool?> OptionalBoolean() => new(
-        Boolean().Description,
-        (entry, out value) =>
-        {
-            var problem = Boolean().Read(entry, out var given);
-            value = given;
-            return problem;
-        },
-        value => value is { } given ? Boolean().Format(given) : null);
+    public static SettingFormat<bool?> OptionalBoolean() => Optional(Boolean());
 
     /// <summary>Permissions in octal, as <c>chmod</c> takes them.</summary>
     public static SettingFormat<UnixFileMode> FileMode() => Scalar<UnixFileMode>(
@@ -259,8 +246,20 @@ internal static class SettingFormat
         },
         format);
 
+    /// <summary>The same format for a setting that is null until it is given.</summary>
+    private static SettingFormat<T?> Optional<T>(SettingFormat<T> format)
+        where T : struct => new(
+        format.Description,
+        (entry, out value) =>
+        {
+            var problem = format.Read(entry, out var given);
+            value = given;
+            return problem;
+        },
+        value => value is { } given ? format.Format(given) : null);
+
     private static SettingFormat<T> Number<T>(
-        string description, long minimum, long maximum, Func<string, long?> parse, Func<long, T> create, Func<T, long?> read,
+        string description, long minimum, long maximum, Func<string, long?> parse, Func<long, T> create, Func<T, long> read,
         Func<string, string?>? explain = null) => Scalar<T>(
         description,
         (text, out value) =>
@@ -269,7 +268,7 @@ internal static class SettingFormat
             value = isRead ? create(number) : default;
             return isRead;
         },
-        value => read(value)?.ToString(CultureInfo.InvariantCulture),
+        value => read(value).ToString(CultureInfo.InvariantCulture),
         explain: explain ?? Amounts.ExplainNumber);
 
     private static bool IsWithin(long? amount, long minimum, long maximum, out long value)

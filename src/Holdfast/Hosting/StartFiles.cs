@@ -12,44 +12,31 @@ internal static class StartFiles
     /// </summary>
     public static IEnumerable<string> Check(LoadedConfiguration configuration, IEngine engine)
     {
-        var options = configuration.Options;
-        List<string> errors = [];
-        if (options.Service is { TlsCertificatePath: { } certificate, TlsKeyPath: { } key, TlsClientCaPath: var clientCa })
-        {
-            errors.AddRange(
-                FileGroup.Check(
-                    configuration.Places,
-                    [new("tls.cert", certificate), new("tls.key", key), new("tls.client_ca", clientCa)],
-                    () => _ = new ServerCertificate(certificate, key, clientCa)
-                )
-            );
-        }
+        var (options, places) = (configuration.Options, configuration.Places);
+        var (move, proxy) = (options.Move, options.Proxy);
+        var ofServer = options.Service
+            is { TlsCertificatePath: { } certificate, TlsKeyPath: { } key, TlsClientCaPath: var clientCa }
+            ? FileGroup.Check(places, [new("tls.cert", certificate), new("tls.key", key), new("tls.client_ca", clientCa)], () =>
+                _ = new ServerCertificate(certificate, key, clientCa)
+            )
+            : [];
+        return
+        [
+            .. ofServer,
+            .. CheckClient("move", move.TlsCaPath, move.TlsCertificatePath, move.TlsKeyPath, () => _ = new ClientTls(move)),
+            .. CheckClient("proxy", proxy.TlsCaPath, proxy.TlsCertificatePath, proxy.TlsKeyPath, () => _ = proxy.ReadTls()),
+            .. engine.Capabilities.CheckFiles?.Invoke(places) ?? [],
+        ];
 
-        var move = options.Move;
-        errors.AddRange(
+        List<string> CheckClient(string section, string? caPath, string? certificatePath, string? keyPath, Action load) =>
             FileGroup.Check(
-                configuration.Places,
+                places,
                 [
-                    new("move.tls.ca", move.TlsCaPath),
-                    new("move.tls.cert", move.TlsCertificatePath),
-                    new("move.tls.key", move.TlsKeyPath),
+                    new($"{section}.tls.ca", caPath),
+                    new($"{section}.tls.cert", certificatePath),
+                    new($"{section}.tls.key", keyPath),
                 ],
-                () => _ = new ClientTls(move)
-            )
-        );
-        var proxy = options.Proxy;
-        errors.AddRange(
-            FileGroup.Check(
-                configuration.Places,
-                [
-                    new("proxy.tls.ca", proxy.TlsCaPath),
-                    new("proxy.tls.cert", proxy.TlsCertificatePath),
-                    new("proxy.tls.key", proxy.TlsKeyPath),
-                ],
-                () => _ = proxy.ReadTls()
-            )
-        );
-        errors.AddRange(engine.Capabilities.CheckFiles?.Invoke(configuration.Places) ?? []);
-        return errors;
+                load
+            );
     }
 }

@@ -33,21 +33,18 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
     public async ValueTask<bool> IsInUseAsync(CancellationToken cancellationToken) =>
         await findRoute().WaitAsync(cancellationToken) switch
         {
-            { Kind: RouteKind.Forwarding } => await RunAsync(async () => (await old.DescribeAsync()).HasMessages),
+            { Kind: RouteKind.Forwarding } => (await old.DescribeAsync()).HasMessages,
             RefusingRoute refusing => throw StoreFailedException.Of(WriteResult.Unavailable(refusing.Reason)),
             _ => false,
         };
 
     public async ValueTask<IAudience> FindAudienceAsync(Subscriptions own, CancellationToken cancellationToken) =>
-        new Audience(await RunAsync(old.ConnectAsync), own);
+        new Audience(await old.ConnectAsync(), own);
 
     public async ValueTask SendAsync(IReadOnlyList<Message> messages, CancellationToken cancellationToken)
     {
-        var connection = await RunAsync(async () =>
-        {
-            await old.WaitUntilConnectedAsync(cancellationToken);
-            return await old.ConnectAsync();
-        });
+        await old.WaitUntilConnectedAsync(cancellationToken);
+        var connection = await old.ConnectAsync();
 
         // The old store has sent the events of its keys itself.
         RedisValue[] arguments =
@@ -63,9 +60,13 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
                     }
                 ),
         ];
-        if (arguments.Length > 0)
+        try
         {
-            await RunAsync(() => connection.EvaluateAsync(PublishScript, [], arguments), mayRepeat: false);
+            await (arguments.Length > 0 ? connection.EvaluateAsync(PublishScript, [], arguments) : Task.CompletedTask);
+        }
+        catch (StoreFailedException failure)
+        {
+            throw StoreFailedException.Of(failure.Result with { IsPermanent = true }); // a repeat could publish twice
         }
     }
 
@@ -106,18 +107,6 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             cancellationToken
         );
 
-    private static async Task<T> RunAsync<T>(Func<Task<T>> call, bool mayRepeat = true)
-    {
-        try
-        {
-            return await call();
-        }
-        catch (StoreFailedException failure) when (!mayRepeat)
-        {
-            throw StoreFailedException.Of(failure.Result with { IsPermanent = true });
-        }
-    }
-
     private Task<OldSubscription> OpenMirrorAsync(Subscriber subscriber, CancellationToken cancellationToken) =>
         OnLinkAsync(
             "SUBSCRIBE",
@@ -137,7 +126,7 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
         CancellationToken cancellationToken
     )
     {
-        var primary = await RunAsync(old.ConnectAsync);
+        var primary = await old.ConnectAsync();
         using CancellationTokenSource late = new(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
@@ -194,8 +183,6 @@ internal sealed class OldBus(OldStore old, Func<Task<IRoute>> findRoute, TimeSpa
             [.. ((byte[][])(await AskAsync(kind, "CHANNELS"))!).Select(name => new Topic(kind, name))];
 
         private Task<RedisResult> AskAsync(TopicKind kind, string question, params object[] arguments) =>
-            RunAsync(() =>
-                connection.AskServerAsync("PUBSUB", [kind == TopicKind.Channel ? question : $"SHARD{question}", .. arguments])
-            );
+            connection.AskServerAsync("PUBSUB", [kind == TopicKind.Channel ? question : $"SHARD{question}", .. arguments]);
     }
 }
