@@ -1,5 +1,6 @@
 using Holdfast.Health;
 using Holdfast.Observing;
+using Holdfast.Protocols.Resp.Proxying;
 using Holdfast.Proxy.Instances;
 
 namespace Holdfast.Proxy;
@@ -31,5 +32,27 @@ public static class ProxyHistory
         }
 
         return byAddress;
+    }
+}
+
+/// <summary>
+/// Adds up how much the counters of each instance rise. A plain sum would jump when an instance returns to the proxy, and the graphs
+/// would show all its past logins at once. Not thread-safe.
+/// </summary>
+internal sealed class UserTotals
+{
+    private IReadOnlyDictionary<string, UserReport> _last = new Dictionary<string, UserReport>();
+    private UserReport _total = new(0, 0, 0, new(0, 0, 0, 0));
+
+    /// <summary>Takes the current reports by address. Returns the totals, or null without a report.</summary>
+    public UserReport? Add(IReadOnlyDictionary<string, UserReport> reports)
+    {
+        var rises =
+            from report in reports
+            let rise = UserStep.Between(_last.GetValueOrDefault(report.Key, report.Value), report.Value)
+            select new UserReport(rise.InUse, rise.Logins, rise.Logouts, rise.Misses);
+        _total = ProxiedUsers.Combine([_total with { InUse = 0 }, .. rises])!;
+        _last = reports;
+        return reports.Count == 0 ? null : _total;
     }
 }

@@ -196,3 +196,14 @@ public sealed class Canary
         public CanaryFailure? Failure { get; set; }
     }
 }
+
+/// <summary>The step at which a canary failed.</summary>
+internal enum CanaryStep
+{
+    /// <summary>It succeeded.</summary>
+    None,
+    Write,
+    Read,
+    Compare,
+    Delete,
+}

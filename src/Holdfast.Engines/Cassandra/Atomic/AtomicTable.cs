@@ -187,3 +187,32 @@ internal sealed class AtomicTable(
         }
     }
 }
+
+/// <summary>The column <c>kind</c> of the atomic table: the number of the kind, or null for a sorted set.</summary>
+/// <remarks>The null is how the rows of sorted sets have always been stored. An unknown number is refused, so a further kind can have its own.</remarks>
+internal static class KindColumn
+{
+    public static EntryKind Read(CqlRows rows, int column) =>
+        rows.IsNull(column) ? EntryKind.SortedSet : (EntryKind)BinaryPrimitives.ReadInt32BigEndian(rows.Column(column));
+
+    public static void Write(CqlValueWriter writer, EntryKind kind)
+    {
+        if (kind == EntryKind.SortedSet)
+        {
+            writer.WriteNull();
+        }
+        else
+        {
+            writer.WriteInt32((int)kind);
+        }
+    }
+}
+
+/// <summary>What a search of the atomic table reads of an <see cref="AtomicRow"/>.</summary>
+internal sealed record RowHead(long Token, SessionKey Key, EntryKind Kind, long EndsAtMs, long HidesUntilMs)
+{
+    public bool Decides(long nowMs) => AtomicRow.Decides(EndsAtMs, HidesUntilMs, nowMs);
+
+    public bool IsLiveIn(int database, long nowMs) =>
+        (EndsAtMs == 0 || EndsAtMs > nowMs) && Databases.DatabaseOf(Key.Utf8.Span) == database;
+}

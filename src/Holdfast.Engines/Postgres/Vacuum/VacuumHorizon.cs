@@ -29,3 +29,22 @@ internal sealed class VacuumHorizon
         return _samples.Count > 0 && now - _samples.Peek().At >= s_reportAfter ? answer.Holder : answer.Hindrance;
     }
 }
+
+/// <summary>The transaction ids that limit vacuum on the primary.</summary>
+/// <param name="NextXid">The id of the next transaction.</param>
+/// <param name="OldestXid">Vacuum must keep the rows that this transaction or a later one has replaced.</param>
+/// <param name="Holder">The transaction, slot, standby or setting that holds vacuum back; null for none.</param>
+internal sealed record VacuumAnswer(long NextXid, long OldestXid, VacuumObstacle? Holder)
+{
+    /// <summary>Why vacuum does not run although most rows are dead; null if it can.</summary>
+    public VacuumObstacle? Hindrance { get; init; }
+}
+
+/// <summary>Something that keeps vacuum from Holdfast's tables.</summary>
+/// <param name="Remedy">A sentence without its full stop.</param>
+internal sealed record VacuumObstacle(string Name, string Remedy)
+{
+    public string Describe() =>
+        $"Vacuum cannot remove dead rows from Holdfast's tables because of {Name}. "
+        + $"The tables grow, and keys that change often get slower. {Remedy}.";
+}

@@ -173,3 +173,6 @@ internal sealed class ScriptedEntries(CheckedPrimary primary, OldClock clock, in
         };
     }
 }
+
+/// <summary>A script has done nothing, because its server is not the primary that was checked: it has restarted, or changed its role.</summary>
+internal sealed class PrimaryChangedException : Exception;
