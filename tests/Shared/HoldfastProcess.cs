@@ -110,11 +110,7 @@ internal sealed class HoldfastProcess : IAsyncDisposable
         return await ExitAsync();
     }
 
-    public async Task SignalAsync(string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", _process.Id.ToString(System.Globalization.CultureInfo.InvariantCulture)]);
-        await kill.EndAsync();
-    }
+    public Task SignalAsync(string signal) => Process.RunAsync("kill", [$"-{signal}", $"{_process.Id}"]).WithinLimitAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Holdfast.Testing;
 
 /// <summary>A folder that is gone after the test.</summary>
@@ -16,8 +18,7 @@ internal sealed class TemporaryFolder : IDisposable
     /// <summary>Copies a folder in it into another one, with owners and permissions.</summary>
     public async Task CopyToAsync(string name, TemporaryFolder other)
     {
-        using var copy = System.Diagnostics.Process.Start("cp", ["-a", "--sparse=always", Combine(name), other.Path]);
-        await copy.EndAsync();
+        var copy = await Process.RunAsync("cp", ["-a", "--sparse=always", Combine(name), other.Path]).WithinLimitAsync();
         if (copy.ExitCode != 0)
         {
             throw new IOException($"cp ended with {copy.ExitCode}");

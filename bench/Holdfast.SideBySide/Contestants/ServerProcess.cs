@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 
 namespace Holdfast.SideBySide.Contestants;
 
@@ -132,8 +133,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         if (!_process.HasExited)
         {
-            using var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]);
-            await kill.WaitForExitAsync();
+            _process.Signal(PosixSignal.SIGTERM);
             using var patience = new CancellationTokenSource(s_patience, TimeProvider.System);
             try
             {

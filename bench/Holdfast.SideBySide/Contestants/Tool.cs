@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace Holdfast.SideBySide.Contestants;
 
@@ -14,23 +13,9 @@ internal static class Tool
     /// <summary>Runs a program to its end, and returns its output.</summary>
     public static string Run(string program, params IEnumerable<string> arguments)
     {
-        var (output, errors) = (new StringBuilder(), new StringBuilder());
-        using var process = new Process();
-        process.StartInfo = new(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        process.OutputDataReceived += (_, line) => output.AppendLine(line.Data);
-        process.ErrorDataReceived += (_, line) => errors.AppendLine(line.Data);
-        process.Start();
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        if (!process.WaitForExit(s_patience))
-        {
-            process.Kill();
-        }
-
-        // Only the call without a time limit waits for the last lines.
-        process.WaitForExit();
-        return process.ExitCode == 0
-            ? output.ToString()
-            : throw new InvalidOperationException($"{program} ended with {process.ExitCode}: {errors}");
+        var run = Process.RunAndCaptureText(program, arguments, s_patience);
+        return run.ExitStatus.ExitCode == 0
+            ? run.StandardOutput
+            : throw new InvalidOperationException($"{program} ended with {run.ExitStatus.ExitCode}: {run.StandardError}");
     }
 }

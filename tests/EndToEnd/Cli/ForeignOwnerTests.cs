@@ -69,8 +69,7 @@ public sealed class ForeignOwnerTests : IDisposable
         {
             Assert.Equal(1, await refused.ExitAsync());
             var command = refused.Error.ReplaceLineEndings(" ").Split("Run as root: ")[1];
-            using var mend = Process.Start("sh", ["-c", command]);
-            await mend.EndAsync();
+            await Process.RunAsync("sh", ["-c", command]).WithinLimitAsync();
         }
 
         await ServeAsync(_ => Task.CompletedTask);
@@ -80,11 +79,7 @@ public sealed class ForeignOwnerTests : IDisposable
     public async Task Sessions_that_every_account_can_read_are_served_if_no_other_account_can_enter_a_folder_above()
     {
         await MakeReadableAsync();
-        using (var closed = Process.Start("chown", ["65534", _folder.Path]))
-        {
-            await closed.EndAsync();
-        }
-
+        await Process.RunAsync("chown", ["65534", _folder.Path]).WithinLimitAsync();
         Mode(_folder.Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
         await ServeAsync(_ => Task.CompletedTask);
@@ -101,8 +96,7 @@ public sealed class ForeignOwnerTests : IDisposable
             Assert.Equal(0, await other.TerminateAsync());
         }
 
-        using var open = Process.Start("chmod", ["-R", "a+rwX", Data]);
-        await open.EndAsync();
+        await Process.RunAsync("chmod", ["-R", "a+rwX", Data]).WithinLimitAsync();
     }
 
     private async Task PrepareAsync()

@@ -23,8 +23,7 @@ public sealed class HomelessUserTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, to run as another user");
         using TemporaryFolder folder = new();
         var certificate = TestCertificate.Write(folder.Combine("cert.pem"), folder.Combine("key.pem"));
-        using var giving = Process.Start("chown", ["-R", "54321", folder.Path]);
-        await giving.EndAsync();
+        await Process.RunAsync("chown", ["-R", "54321", folder.Path]).WithinLimitAsync();
         await using var trial = HoldfastProcess.StartThrough(s_asUnknownUser, folder.Path, ["--version"]);
         Assert.SkipUnless(await trial.ExitAsync() == 0, "another user than root cannot run the program where it lies");
 

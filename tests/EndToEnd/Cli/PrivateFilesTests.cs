@@ -42,10 +42,6 @@ public sealed class PrivateFilesTests : IDisposable
         }
     }
 
-    private static async Task<int> RunAsync(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
-        await process.EndAsync();
-        return process.ExitCode;
-    }
+    private static async Task<int> RunAsync(string program, params string[] arguments) =>
+        (await Process.RunAsync(program, arguments, silent: true).WithinLimitAsync()).ExitCode;
 }

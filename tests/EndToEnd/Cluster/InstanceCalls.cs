@@ -35,16 +35,8 @@ internal static class InstanceCalls
 
     public static async Task<(int ExitCode, string Output, string Error)> RunAsync(HoldfastProcess holdfast, params string[] arguments)
     {
-        ProcessStartInfo start = new(
-            Path.Combine(AppContext.BaseDirectory, "holdfast"), [.. arguments, "--config", holdfast.Configuration])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process command = Process.Start(start)!;
-        Task<string> output = command.StandardOutput.ReadToEndAsync();
-        string error = await command.StandardError.ReadToEndAsync().WithinLimitAsync();
-        await command.EndAsync();
-        return (command.ExitCode, await output, error);
+        string program = Path.Combine(AppContext.BaseDirectory, "holdfast");
+        var run = await Process.RunAndCaptureTextAsync(program, [.. arguments, "--config", holdfast.Configuration]).WithinLimitAsync();
+        return (run.ExitStatus.ExitCode, run.StandardOutput, run.StandardError);
     }
 }

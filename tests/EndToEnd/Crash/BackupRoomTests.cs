@@ -37,17 +37,8 @@ public sealed class BackupRoomTests : IDisposable
 
     private static async Task<(int ExitCode, string Error)> BackUpAsync(HoldfastProcess server, string directory)
     {
-        ProcessStartInfo start = new(
-            Path.Combine(AppContext.BaseDirectory, "holdfast"), ["backup", directory, "--config", server.Configuration])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        };
-        using Process backup = Process.Start(start)!;
-        Task<string> output = backup.StandardOutput.ReadToEndAsync();
-        string error = await backup.StandardError.ReadToEndAsync().WithinLimitAsync();
-        await backup.EndAsync();
-        _ = await output;
-        return (backup.ExitCode, error);
+        string program = Path.Combine(AppContext.BaseDirectory, "holdfast");
+        var backup = await Process.RunAndCaptureTextAsync(program, ["backup", directory, "--config", server.Configuration]).WithinLimitAsync();
+        return (backup.ExitStatus.ExitCode, backup.StandardError);
     }
 }

@@ -109,9 +109,8 @@ public sealed class FailingLogTests : IDisposable
 
     private static async Task LimitAsync(HoldfastProcess server, string bytes)
     {
-        using Process change = Process.Start(
-            "/usr/bin/prlimit", ["--pid", server.Id.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"]);
-        await change.EndAsync();
+        string[] arguments = ["--pid", server.Id.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"];
+        var change = await Process.RunAsync("/usr/bin/prlimit", arguments).WithinLimitAsync();
         Assert.Equal(0, change.ExitCode);
     }
 

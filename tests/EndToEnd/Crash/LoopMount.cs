@@ -159,15 +159,6 @@ internal sealed class LoopMount : IDisposable
         }
     }
 
-    private static int Run(string program, params string[] arguments)
-    {
-        ProcessStartInfo start = new(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using Process process = Process.Start(start)!;
-        process.OutputDataReceived += (_, _) => { };
-        process.ErrorDataReceived += (_, _) => { };
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        process.WaitForExit(Eventually.Limit);
-        return process.ExitCode;
-    }
+    private static int Run(string program, params string[] arguments) =>
+        Process.Run(program, arguments, silent: true, Eventually.Limit).ExitCode;
 }

@@ -173,8 +173,7 @@ internal sealed class ThreeHosts : IAsyncDisposable
         var waiting = await this[host].AskAsync("SELECT pid FROM pg_stat_wal_receiver WHERE status = 'waiting'");
         if (waiting is [_, ..])
         {
-            using var kill = Process.Start("kill", ["-TERM", waiting]); // fails if the receiver has just ended
-            await kill.EndAsync();
+            await Process.RunAsync("kill", ["-TERM", waiting]).WithinLimitAsync(); // fails if the receiver has just ended
         }
 
         return await this[host].AskAsync("SELECT NOT EXISTS (SELECT FROM pg_stat_wal_receiver)") == "True";

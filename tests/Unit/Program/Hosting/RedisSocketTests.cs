@@ -125,9 +125,6 @@ public sealed class RedisSocketTests : IDisposable
         Assert.Empty(Reading.Load("{http.enabled: off, redis.listen_port: 8080}").Warnings);
     }
 
-    private static async Task<string> StatAsync(string format, string path)
-    {
-        using var stat = Process.Start(new ProcessStartInfo("stat", ["-c", format, path]) { RedirectStandardOutput = true })!;
-        return (await stat.StandardOutput.ReadToEndAsync()).Trim();
-    }
+    private static async Task<string> StatAsync(string format, string path) =>
+        (await Process.RunAndCaptureTextAsync("stat", ["-c", format, path]).WithinLimitAsync()).StandardOutput.Trim();
 }

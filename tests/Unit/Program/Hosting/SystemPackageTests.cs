@@ -83,12 +83,10 @@ public sealed class SystemPackageTests : IDisposable
     {
         var script = RepositoryRoot.Combine("ops", "debian", "postrm");
         Assert.DoesNotMatch(@"(?<!\$DPKG_ROOT)/(var|etc)/", File.ReadAllText(script)); // it would delete files of this machine
-        ProcessStartInfo start = new("sh", [script, "purge"]) { RedirectStandardOutput = true };
+        ProcessStartInfo start = new("sh", [script, "purge"]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["DPKG_ROOT"] = _root.Path;
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync().WithinLimitAsync();
-        await process.EndAsync();
-        Assert.Equal(0, process.ExitCode);
-        return output;
+        var purge = await Process.RunAndCaptureTextAsync(start).WithinLimitAsync();
+        Assert.True(purge.ExitStatus.ExitCode == 0, purge.StandardError);
+        return purge.StandardOutput;
     }
 }

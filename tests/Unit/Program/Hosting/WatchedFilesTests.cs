@@ -58,8 +58,7 @@ public sealed class WatchedFilesTests : IDisposable
     [Fact]
     public async Task A_pipe_is_never_opened()
     {
-        using var making = Process.Start("mkfifo", [_folder.Combine("pipe")]);
-        await making.EndAsync();
+        await Process.RunAsync("mkfifo", [_folder.Combine("pipe")]).WithinLimitAsync();
 
         await Task.Run(() => Poll(Watch(_folder.Combine("pipe"), wasRead: true), 10), TestContext.Current.CancellationToken)
             .WithinLimitAsync();

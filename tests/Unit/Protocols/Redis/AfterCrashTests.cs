@@ -153,11 +153,8 @@ public sealed class AfterCrashTests : IAsyncLifetime
     private async Task<long?> ExpiryAfterCrashAsync(string key = "k")
     {
         var (data, crashed) = (_folder.Combine("data"), _folder.Combine($"crashed-{++_crashes}"));
-        using (var copy = Process.Start("cp", ["-a", data, crashed]))
-        {
-            await copy.EndAsync();
-            Assert.Equal(0, copy.ExitCode);
-        }
+        var copy = await Process.RunAsync("cp", ["-a", data, crashed]).WithinLimitAsync();
+        Assert.Equal(0, copy.ExitCode);
 
         File.Delete(Path.Combine(crashed, "RENEWED")); // no write waits for this file
         await using var store = EmbeddedSessionStore.Open(

@@ -287,8 +287,7 @@ public sealed class BackupTests : IDisposable
         string file = Path.Combine(Target, "CURRENT");
         byte[] content = await File.ReadAllBytesAsync(file);
         File.Delete(file);
-        using Process mkfifo = Process.Start("mkfifo", [file]);
-        await mkfifo.EndAsync();
+        await Process.RunAsync("mkfifo", [file]).WithinLimitAsync();
         Task restoring = Task.Run(() => StoreBackup.RestoreAsync(Target, Elsewhere, CancellationToken.None));
         await using (FileStream pipe = await Task.Run(() => new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)).WithinLimitAsync())
         {
