@@ -25,8 +25,11 @@ public sealed class ProtectionTests(ITestOutputHelper output)
         await cluster.BeginAsync(
             FaultPlan.Of(new PlannedFault(TimeSpan.FromSeconds(2), "rejoin-blind", "eqiad-1", "down=2s", "for=53s"))
         );
-        using CancellationTokenSource stop = new(TimeSpan.FromSeconds(70), TimeProvider.System);
-        await Task.WhenAll(ofGuarded.ComeAsync(stop.Token), ofBare.ComeAsync(stop.Token));
+        using CancellationTokenSource stop = new();
+        var visits = Task.WhenAll(ofGuarded.ComeAsync(stop.Token), ofBare.ComeAsync(stop.Token));
+        await Task.Delay(TimeSpan.FromSeconds(70), TimeProvider.System); // the visitors stay until the node has come back
+        await stop.CancelAsync();
+        await visits;
 
         output.WriteLine($"protection on: {ofGuarded}");
         output.WriteLine($"protection off: {ofBare}");

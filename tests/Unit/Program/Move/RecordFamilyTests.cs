@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Holdfast.Engines.Embedded;
 using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Engines.Embedded.Tests;
 using Holdfast.Engines.Embedded.Tests.Repair;

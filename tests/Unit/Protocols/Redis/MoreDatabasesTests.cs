@@ -1,4 +1,3 @@
-using Holdfast.Engines.Embedded;
 using Holdfast.Engines.Embedded.Backup;
 using Holdfast.Engines.Embedded.Tests;
 using Holdfast.Storage.Contract;

@@ -86,7 +86,7 @@ public sealed class ConversionTests : IDisposable
         Assert.Equal(before, _folder.Snapshot());
     }
 
-    private Task RestoreAsync() =>
+    private Task<List<string>> RestoreAsync() =>
         StoreBackup.RestoreAsync(Backup, _folder.Options, CancellationToken.None);
 
     private async Task AssertConvertedAsync(string folder)
