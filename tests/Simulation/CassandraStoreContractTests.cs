@@ -62,6 +62,7 @@ public sealed class SingleCoordinatorContractTests() : CassandraStoreContractTes
 }
 
 /// <summary>The contract for atomic keys, through two instances.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class AtomicKeyContractTests : EntryStoreContract
 {
     private AtomicSite? _site;

@@ -20,6 +20,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     [InlineData("pause", "eqiad-1 eqiad-2 eqiad-3")]
     [InlineData("power-loss", "eqiad-1 eqiad-2 eqiad-3")]
     [InlineData("kill", "eqiad-1 eqiad-2")] // the third node reaches no quorum
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Requests_fail_for_three_seconds_at_most(string fault, string nodes)
     {
         using RequestSite site = new();
@@ -107,6 +108,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Data_centres_that_are_lost_together_exchange_no_requests()
     {
         using RequestSite site = new();
@@ -125,6 +127,7 @@ public sealed class LostDataCenterTests(ITestOutputHelper output)
     [Theory]
     [InlineData("eqiad")]
     [InlineData("eqiad-1 eqiad-2")] // the third node is connected, and reaches no quorum
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_short_outage_of_the_other_data_centre_sends_nothing_back_to_the_lost_one(string lost)
     {
         using RequestSite site = new();

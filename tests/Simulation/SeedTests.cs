@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Random courses. HOLDFAST_SIMULATION_SEEDS sets how many, HOLDFAST_SIMULATION_SEED replays one with its log.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SeedTests(ITestOutputHelper output)
 {
     private const ulong First = 20_230_124_000;

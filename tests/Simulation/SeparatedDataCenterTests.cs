@@ -9,6 +9,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Without any setting, a data centre that was away undoes no logout and loses no login.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SeparatedDataCenterTests : IDisposable
 {
     private const int HintWindowSeconds = 120;

@@ -16,6 +16,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_restored_store_answers_as_the_one_that_was_backed_up_under_writes()
     {
         _folder.Write("one.yaml", Yaml("one"));

@@ -118,6 +118,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Serve_says_where_it_listens_and_how_to_try_it_and_the_lines_work()
     {
         await using var server = HoldfastProcess.Start(_folder.Path, ["serve"],

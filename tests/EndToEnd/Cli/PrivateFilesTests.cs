@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Cli;
 
 /// <summary>No other account of the machine can read what the program writes, whatever umask it was started with.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class PrivateFilesTests : IDisposable
 {
     private static readonly string[] s_asNobody = ["--reuid=65534", "--regid=65534", "--clear-groups"];

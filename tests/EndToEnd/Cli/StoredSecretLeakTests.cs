@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Http;
 
 /// <summary>Keys and values of sessions are in no file, log line or metric, also while the disk fails.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StoredSecretLeakTests(StoredSecretLeakTests.Filled filled) : IClassFixture<StoredSecretLeakTests.Filled>, IDisposable
 {
     private const string Key = "KEYMARKER8f3a";

@@ -3,6 +3,7 @@ using Xunit;
 namespace Holdfast.Tests.Cli;
 
 /// <summary>Holdfast reads a configuration file only if the command line names it.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class UnreadFileTests : IDisposable
 {
     private const string Warning = "warning: holdfast.yaml in this folder is not read: to use it, add --config holdfast.yaml";

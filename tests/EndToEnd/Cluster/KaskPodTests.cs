@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Cluster;
 
 /// <summary>The program with Kask's command line, on a cluster with a login and with certificates that have no addresses.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class KaskPodTests(KaskPodTests.Lab lab) : IClassFixture<KaskPodTests.Lab>
 {
     private static readonly (string, string)[] s_patient =

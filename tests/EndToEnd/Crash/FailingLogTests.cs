@@ -11,6 +11,7 @@ namespace Holdfast.Acceptance.Crash;
 /// A log that cannot be written though the disk has room: the process may write no file of more than so many bytes (RLIMIT_FSIZE),
 /// which is set and lifted while it runs.
 /// </summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class FailingLogTests : IDisposable
 {
     private const string Marker = "MARKER8f3a";

@@ -63,6 +63,7 @@ public sealed partial class FullDiskTests : IDisposable
     [Theory]
     [InlineData(40, 0)]
     [InlineData(200, 64)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_a_disk_without_a_free_byte_thousands_of_deletes_succeed_also_after_a_restart(int diskMebibytes, int minFreeMebibytes)
     {
         const int Deleted = 2_000;

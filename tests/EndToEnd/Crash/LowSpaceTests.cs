@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Crash;
 
 /// <summary>The program on a disk whose room falls below storage.embedded.min_free_bytes, and comes back.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LowSpaceTests : IDisposable
 {
     private const int Mebibyte = 1024 * 1024;

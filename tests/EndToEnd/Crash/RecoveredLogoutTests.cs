@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Crash;
 
 /// <summary>A restore, a repair and a crash, as an operator meets them, with no option about logouts.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class RecoveredLogoutTests : IDisposable
 {
     private const string Stays = "sess:Zk3vQ8mT1xWc7LpR5nYd0HsB9gJa2EuF";

@@ -41,6 +41,7 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
     [InlineData(2)]
     [InlineData(1_002)]
     [InlineData(7_002)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_PostgreSQL_a_TTL_that_is_written_back_with_each_save_gains_one_slack_at_most(int pauseMs)
     {
         const int Saves = 150;
@@ -79,6 +80,7 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_the_embedded_store_only_the_first_crash_adds_to_a_TTL_that_is_written_back()
     {
         await StartEmbeddedAsync();
@@ -115,6 +117,7 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Random_commands_on_two_instances_of_PostgreSQL_keep_both_bounds()
     {
         await RestartOnPostgresAsync();
@@ -129,6 +132,7 @@ public sealed class SlackBoundTests(SharedPostgres postgres) : IClassFixture<Sha
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Random_commands_and_crashes_on_the_embedded_store_keep_both_bounds()
     {
         await StartEmbeddedAsync();

@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.GameDay;
 
 /// <summary>The part of the game day that <c>./test</c> runs: two shorter events, fewer pages, and the frameworks that it installs.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ShortDayTests
 {
     /// <summary>Both events have the same servers, whose start costs most of the processor time.</summary>

@@ -6,6 +6,7 @@ namespace Holdfast.Acceptance.GameDay;
 /// A page reads its session, the user logs out, and the page then saves a change. Its response reaches the browser last.
 /// Holdfast has no setting about frameworks or logouts.
 /// </summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SlowPageTests
 {
     /// <summary>Its logout deletes nothing, but saves an empty session under the same id.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Logout;
 
 /// <summary>Without any setting, what one process knows of sessions is known to the next, because it is in the storage.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class DefaultsOnEnginesTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string Key = "shop:k3Jd8sL2mQ9xP4vB7nR1tY6wZ0cF5hGa";

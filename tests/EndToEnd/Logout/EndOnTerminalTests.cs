@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Logout;
 
 /// <summary>The two prefixes of <c>sessions why</c> and <c>sessions end</c>, and the question before many sessions end.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class EndOnTerminalTests : IAsyncLifetime
 {
     private const string Question = "Type yes to go on";

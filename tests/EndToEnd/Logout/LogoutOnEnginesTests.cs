@@ -26,6 +26,7 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_PostgreSQL_a_logout_holds_for_another_instance_and_through_a_kill()
     {
         string url = (await postgres.NewSchemaAsync()).Url;
@@ -41,6 +42,7 @@ public sealed class LogoutOnEnginesTests(SharedPostgres postgres) : IClassFixtur
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_Cassandra_a_logout_holds_for_another_instance_and_through_a_kill()
     {
         await using ClusterOnSockets cluster = await ClusterOnSockets.StartAsync(16);

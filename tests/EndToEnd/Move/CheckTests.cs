@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Move;
 
 /// <summary><c>holdfast move check</c> on a real Redis.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class CheckTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Holdfast.Acceptance.Move.MovesOut;
 namespace Holdfast.Acceptance.Move;
 
 /// <summary>A move out to a Redis that evicts and has no <c>CONFIG</c>, as on ElastiCache. The tests call that command PROVIDER.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class EvictingTargetTests : IAsyncLifetime
 {
     private static readonly string s_index =

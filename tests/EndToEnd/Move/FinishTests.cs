@@ -9,6 +9,7 @@ using static Holdfast.Acceptance.Move.Moves;
 namespace Holdfast.Acceptance.Move;
 
 /// <summary><c>holdfast move finish</c>, from each kind of source into each engine.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class FinishTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private static readonly string[] s_allKinds =

@@ -7,6 +7,7 @@ using static Holdfast.Acceptance.Move.Moves;
 namespace Holdfast.Acceptance.Move;
 
 /// <summary>Until <c>move finish</c>, some servers use Holdfast and some the old Redis, and all see the same sessions.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ForwardingTests
 {
     [Fact]

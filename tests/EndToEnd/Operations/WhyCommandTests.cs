@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Operations;
 
 /// <summary><c>holdfast sessions why</c>, the causes of misses and the event of a flush, with the real program on each engine.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class WhyCommandTests : IDisposable
 {
     /// <summary>All keys and values contain it.</summary>

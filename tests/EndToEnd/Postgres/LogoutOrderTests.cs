@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>Pages use one instance, and logouts another.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LogoutOrderTests
 {
     [Fact]

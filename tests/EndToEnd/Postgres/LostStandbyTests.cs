@@ -6,6 +6,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>A primary whose synchronous standby does not confirm.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LostStandbyTests : IAsyncLifetime
 {
     private const string Waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";

@@ -8,6 +8,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>The defaults that another application needs in a shared database do not reach Holdfast's statements.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class RoleDefaultTests
 {
     private static readonly string[] s_defaults =

@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>PostgreSQL is away for longer than <c>postgres.timeout</c>.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StorageWaitTests
 {
     private static readonly (string, string)[] s_settings = [Waits.Longest, ("HOLDFAST__POSTGRES__TIMEOUT", "1s")];

@@ -191,6 +191,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
     [InlineData("UPDATE {0}.holdfast_entries SET entry = set_byte(entry, 21, get_byte(entry, 21) # 1)", "damaged")]
     [InlineData("DROP TABLE {0}.holdfast_entries", "does not exist")]
     [InlineData("REVOKE ALL ON {0}.holdfast_entries FROM holdfast", "permission denied")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_broken_table_is_an_error_and_never_missing(string harm, string reason)
     {
         (string url, string schema) = await postgres.NewSchemaAsync();
@@ -222,6 +223,7 @@ public sealed class TableTests(SharedPostgres postgres) : IClassFixture<SharedPo
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_a_full_disk_writes_are_out_of_space_while_reads_and_logouts_beside_them_work()
     {
         LoopMount.SkipUnlessPossible();

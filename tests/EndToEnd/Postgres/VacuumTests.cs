@@ -9,6 +9,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Acceptance.Postgres;
 
 /// <summary>What happens while something keeps vacuum from the tables. Costs are blocks, as pg_stat_statements counts them.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class VacuumTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _clock = new();

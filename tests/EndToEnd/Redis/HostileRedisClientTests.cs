@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Redis;
 
 /// <summary>Clients that send anything but what the protocol allows, or do not read. Nobody else notices them.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public class HostileRedisClientTests
 {
     private const int Mebibyte = 1024 * 1024;

@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Redis;
 
 /// <summary>phpredis 5 leaves the error of some commands unread.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class UnreadErrorTests
 {
     /// <summary>Each call is a page of its own on one persistent connection. It may fail, but must not get another user's session.</summary>

@@ -16,6 +16,7 @@ using Site = Holdfast.Acceptance.AspNetCore.Site;
 namespace Holdfast.Acceptance.Released;
 
 /// <summary>The logins, sessions and receipts of a site on 0.6.0 or 0.7.0 stay valid, and its logouts hold. <c>Stores/README.md</c> lists them.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ReleasedSiteTests
 {
     private const string Files = "site-of-0.6.0";

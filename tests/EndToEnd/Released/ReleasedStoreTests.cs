@@ -55,6 +55,7 @@ public sealed class ReleasedStoreTests : IDisposable
     [Theory]
     [InlineData("format-2-data")]
     [InlineData("format-2-backup")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task What_Redis_clients_wrote_is_served_to_them(string store)
     {
         await InstallAsync(store);

@@ -21,6 +21,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_command_and_option_is_kept() =>
         ReleasedList.AssertKept("commands.txt", await CommandLineHelp.ListAsync());
 
@@ -42,6 +43,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
         ReleasedList.AssertKept("members.txt", PublicMembers.Of(Assembly.Load("Holdfast.AspNetCore")));
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_field_of_JSON_that_is_written_by_hand_is_kept()
     {
         await using HoldfastProcess server = await StartAsync();
@@ -71,6 +73,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
 
     /// <summary>A line is a listener, a method and a path. A route that refuses the request, such as with 403, exists.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_route_is_kept()
     {
         // Without a file, because only a server without base_uri also has the path of Kask.
@@ -107,6 +110,7 @@ public sealed class ReleasedSurfaceTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_Redis_command_and_its_options_are_kept()
     {
         const string Rights = "read,write,delete,list,flush";

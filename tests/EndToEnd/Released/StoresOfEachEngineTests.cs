@@ -13,6 +13,7 @@ namespace Holdfast.Acceptance.Released;
 
 /// <summary>What the releases from 0.3.0 on wrote on each engine opens whole. <c>Stores/README.md</c> lists the entries.</summary>
 /// <remarks>The entries that expire are read first, with the clock of their day. The program then serves the others.</remarks>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StoresOfEachEngineTests
 {
     private static readonly (string, string) s_listingKey = ("HOLDFAST__LISTING__KEY_FILE", StoreFiles.PathOf("listing.key"));

@@ -6,6 +6,7 @@ namespace Holdfast.Acceptance.Systemd;
 public sealed class OpenPortsTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Clients_wait_through_a_restart_and_a_crash()
     {
         using ManagedService service = new();

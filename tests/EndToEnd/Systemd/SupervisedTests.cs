@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Systemd;
 
 /// <summary>Holdfast in a unit that was written for Redis, with <c>Type=notify</c>.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SupervisedTests
 {
     [Theory]

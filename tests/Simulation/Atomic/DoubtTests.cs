@@ -26,6 +26,7 @@ public sealed class DoubtTests
     [InlineData("none")]
     [InlineData("another instance")]
     [InlineData("the same instance")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_atomic_write_is_found_to_be_applied_whoever_has_written_since(string writer)
     {
         using AtomicSite site = new(isScripted: true);

@@ -42,6 +42,7 @@ public sealed class PatternTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_new_pattern_waits_for_all_instances_and_no_write_or_logout_is_lost_meanwhile()
     {
         using AtomicSite site = new();

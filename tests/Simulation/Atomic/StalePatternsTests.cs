@@ -5,6 +5,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Simulation.Tests.Atomic;
 
 /// <summary>In an outage, the patterns grow old. The wait for new ones must not add to the time of a request.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StalePatternsTests
 {
     private const double PauseSeconds = 0.05;

@@ -23,6 +23,7 @@ public sealed class ServiceFaultsTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_share_of_corrupted_segments_never_gives_a_wrong_value()
     {
         PlainClient client = Connected(5);
@@ -81,6 +82,7 @@ public sealed class ServiceFaultsTests
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Refused_credentials_are_an_authentication_error(int protocol)
     {
         PlainClient client = Connected(protocol, "secret");

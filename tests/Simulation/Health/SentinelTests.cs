@@ -9,6 +9,7 @@ public sealed class SentinelTests(ITestOutputHelper output)
     private const string Found = "holdfast_session_sentinel_reads{result=found}";
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void When_every_replica_loses_power_before_its_log_is_on_disk_the_loss_is_confirmed()
     {
         using WatchedSite site = new(11);
@@ -45,6 +46,7 @@ public sealed class SentinelTests(ITestOutputHelper output)
     [InlineData("cut", "eqiad-1", "for=60s")]
     [InlineData("kill", "eqiad", "for=30s")]
     [InlineData("reimage", "eqiad-2", "down=20s")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_fault_that_loses_nothing_is_no_loss(string fault, string nodes, string how)
     {
         using WatchedSite site = new(13);

@@ -142,6 +142,7 @@ public sealed class HostStopsTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_clearance_follows_its_host_to_a_new_address()
     {
         Assert.Equal(StopVerdict.Yes, Ask(0, _hosts[0]).Verdict);

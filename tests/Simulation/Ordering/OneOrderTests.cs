@@ -29,6 +29,7 @@ public sealed class OneOrderTests
     [InlineData("SET :s 1", "GET :s; SET :s 2", "DEL :s", 1)]
     [InlineData("SET :s 1", "SET :s 2", "GETDEL :s", 1)]
     [InlineData("GET :s", "SET :s 2", "DEL :s", 1)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_request_that_is_overtaken_takes_effect_whole(string before, string held, string quick, int refusals) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
@@ -59,6 +60,7 @@ public sealed class OneOrderTests
     [InlineData("DEL :s; MULTI SET :s 2, INCR :y", "GET :y", 0)]
     [InlineData("DEL :s; MULTI SET :s 2, INCR :y", "DEL :s", 1)]
     [InlineData("FLUSHDB; SET :s 2", "GET :y", 0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void After_a_pause_a_save_is_refused_if_a_logout_may_have_been_later(string held, string quick, int refusals) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
@@ -80,6 +82,7 @@ public sealed class OneOrderTests
 
     [Theory]
     [MemberData(nameof(Runs))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Random_requests_have_a_serial_order(Fault? fault, int seed) =>
         ProxySite.Run(StorageKind.Shared, seed, async site =>
         {

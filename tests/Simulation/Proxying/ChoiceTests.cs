@@ -32,6 +32,7 @@ public sealed class ChoiceTests
         });
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_that_looks_healthy_and_fails_commands_is_ejected_for_longer_each_time_and_returns() =>
         Run(async site =>
         {
@@ -67,6 +68,7 @@ public sealed class ChoiceTests
         });
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_serves_as_soon_as_it_reaches_Cassandra_again() =>
         ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
         {
@@ -130,6 +132,7 @@ public sealed class ChoiceTests
     [InlineData(Fault.Kill)]
     [InlineData(Fault.Freeze)]
     [InlineData(Fault.LoseStorage)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void If_none_can_serve_a_command_gets_LOADING_after_its_wait_and_the_connection_stays(Fault fault) =>
         Run(async site =>
         {
@@ -170,6 +173,7 @@ public sealed class ChoiceTests
     [InlineData(false, "another storage")]
     [InlineData(true, "a copy of the storage")]
     [InlineData(true, "a copy of the storage", false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_that_does_not_share_the_storage_gets_no_command_even_as_the_last(
         bool isCopy,
         string reason,
@@ -201,6 +205,7 @@ public sealed class ChoiceTests
     [Theory]
     [InlineData(true, "serving refused")]
     [InlineData(false, "serving serving")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_that_starts_while_the_other_hangs_is_checked_afterwards(bool isCopy, string states) =>
         Run(async site =>
         {

@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests.Proxying;
 
 /// <summary>Clients that close their connection in an outage of the storage, as Rails does after a second.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class DepartureTests
 {
     [Theory]

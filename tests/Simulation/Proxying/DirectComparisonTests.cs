@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests.Proxying;
 
 /// <summary>The same pages run through a proxy and on direct connections, side by side. The proxy must not do worse.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class DirectComparisonTests
 {
     public enum Trouble

@@ -16,6 +16,7 @@ public sealed class KasksTableTests
     [InlineData($"SET PHPREDIS_SESSION:{Id}_LOCK host|17 NX PX 30000")]
     [InlineData($"SET session:{Id} owner EX 10 NX")]
     [InlineData($"SET payment:{Id} {{}} NX EX 86400")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_lock_is_refused_with_the_remedy(string take) =>
         Run(
             async (_, redis) =>
@@ -26,6 +27,7 @@ public sealed class KasksTableTests
         );
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_new_session_is_created_but_the_id_of_an_ended_one_is_refused() =>
         Run(
             async (site, redis) =>
@@ -43,6 +45,7 @@ public sealed class KasksTableTests
         Run((_, redis) => redis.ExpectAsync("SET key value -> +OK", "TTL key -> :-1"));
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_renewed_key_ends_when_its_TTL_says() =>
         Run(
             async (site, redis) =>
@@ -59,6 +62,7 @@ public sealed class KasksTableTests
         );
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_delete_counts_only_the_keys_that_existed() =>
         Run(
             (_, redis) =>

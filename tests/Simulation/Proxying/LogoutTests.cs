@@ -27,6 +27,7 @@ public sealed class LogoutTests
 
     [Theory]
     [MemberData(nameof(Repeats))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_write_that_is_repeated_after_a_freeze_does_not_undo_the_logout(StorageKind kind, string key, bool sameProxy) =>
         ProxySite.Run(kind, TestRun.Seed, async site =>
         {
@@ -49,6 +50,7 @@ public sealed class LogoutTests
 
     [Theory]
     [MemberData(nameof(Delays))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_write_that_waits_three_seconds_for_its_instance_does_not_undo_the_logout(
         StorageKind kind,
         string key,

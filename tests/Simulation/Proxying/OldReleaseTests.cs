@@ -40,6 +40,7 @@ public sealed class OldReleaseTests
     [InlineData(null, "(it answers 'ERR Protocol version")]
     [InlineData("0.4.0", "(it is Holdfast 0.4.0)")]
     [InlineData("0.6.0", "(it is Holdfast 0.6.0)")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_older_than_0_7_gets_no_command_until_its_upgrade(string? version, string cause) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {
@@ -61,6 +62,7 @@ public sealed class OldReleaseTests
     [InlineData(Fault.Freeze, 10, "+OK")]
     [InlineData(Fault.LoseStorage, 10, "+OK")]
     [InlineData(Fault.Freeze, 180, "-")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_write_does_not_move_to_an_instance_that_cannot_fence(Fault fault, int seconds, string reply) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {

@@ -19,6 +19,7 @@ public sealed class OverlapTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void On_a_slow_cluster_many_users_wait_about_as_long_as_one(bool isThroughProxy) =>
         Run(isThroughProxy, async (site, redis) =>
         {
@@ -50,6 +51,7 @@ public sealed class OverlapTests
     [InlineData("DEL atomic-b, EXPIRE atomic-b 0, PEXPIREAT atomic-b 5, GETEX atomic-b EXAT 5, SET atomic-b 1 PXAT 5", false)]
     [InlineData("SET atomic-b 1 NX, SET atomic-b 1 XX, EXPIRE atomic-b 9 GT, ZADD atomic-z NX 1 a, HSETNX atomic-h a 1", false)]
     [InlineData("INCR atomic-b, HDEL atomic-h a, GETDEL atomic-b, RPUSH atomic-l a, WATCH atomic-b", false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Only_an_unconditional_command_lets_others_pass(string commands, bool letsPass) =>
         Run(isThroughProxy: false, async (site, redis) =>
         {
@@ -76,6 +78,7 @@ public sealed class OverlapTests
     [InlineData("GET a, GET b, SET a 1, SET b 1", "-ERR the write was held up")] // the read may have seen the logout
     [InlineData("GET b, MSET a 1 b 1")]
     [InlineData("GET c, GET d, DEL lock, SET a 1, SET b 1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_logout_does_not_overtake_writes_that_wait_in_an_outage(string pipeline, string lastReply = "+OK") =>
         Run(isThroughProxy: false, async (site, redis) =>
         {
@@ -111,6 +114,7 @@ public sealed class OverlapTests
     [InlineData("GET b, SET b 1", 0)]
     [InlineData("TTL old, EXPIRE old 9", 0)]
     [InlineData("APPEND atomic 1", 0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_proxy_learns_which_writes_have_passed_a_failed_one_and_can_repeat_them(string pipeline, int inDoubt) =>
         Run(isThroughProxy: false, async (site, link) =>
         {
@@ -125,6 +129,7 @@ public sealed class OverlapTests
         });
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Replies_that_do_not_fit_the_budget_together_are_all_served() =>
         ProxySite.Run(StorageKind.Cassandra, seed: 1, async site =>
         {

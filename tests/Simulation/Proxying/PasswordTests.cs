@@ -10,6 +10,7 @@ public sealed class PasswordTests
     [Theory]
     [InlineData("secret")]
     [InlineData(null)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_login_outlasts_a_restart_also_if_its_password_is_left_over(string? password) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {
@@ -44,6 +45,7 @@ public sealed class PasswordTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_pipeline_of_guesses_does_not_hold_up_the_stop_of_an_instance(bool isThroughProxy) =>
         ProxySite.Run(StorageKind.Alone, TestRun.Seed, async site =>
         {
@@ -69,6 +71,7 @@ public sealed class PasswordTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void An_instance_without_the_password_gets_no_command_even_as_the_last(int open) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {
@@ -108,6 +111,7 @@ public sealed class PasswordTests
     [InlineData(null, "new", 0.1)]
     [InlineData("old", "new", 0.1)]
     [InlineData("old", null, 1.5)] // commands wait while the last instance with the password restarts
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void The_password_is_added_changed_and_removed_one_instance_at_a_time(string? old, string? next, double longestWait) =>
         ProxySite.Run(StorageKind.Shared, TestRun.Seed, async site =>
         {

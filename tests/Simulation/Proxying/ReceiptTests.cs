@@ -39,6 +39,7 @@ public sealed class ReceiptTests
 
     [Theory]
     [MemberData(nameof(Failures))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_pipeline_gets_its_own_replies(StorageKind kind, Fault fault, bool afterCommit) =>
         ProxySite.Run(kind, TestRun.Seed, async site =>
         {

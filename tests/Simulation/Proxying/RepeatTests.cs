@@ -19,6 +19,7 @@ public sealed class RepeatTests
 
     [Theory]
     [MemberData(nameof(LateAttempts))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_first_attempt_that_comes_late_does_not_undo_the_logout(
         StorageKind kind,
         string key,
@@ -188,6 +189,7 @@ public sealed class RepeatTests
     [InlineData(StorageKind.Shared, false)]
     [InlineData(StorageKind.Shared, true)]
     [InlineData(StorageKind.Cassandra, false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_write_that_nobody_could_repeat_does_not_undo_the_logout(StorageKind kind, bool clientLeaves) =>
         ProxySite.Run(kind, TestRun.Seed, async site =>
         {

@@ -230,6 +230,7 @@ public sealed class RestorationTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_database_that_the_proxy_grants_in_an_outage_and_the_store_lacks_leaves_none(bool beginsTransaction) =>
         Run(
             async (site, proxy) =>

@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Simulation.Tests.Proxying;
 
 /// <summary>Visitors use two proxies while instances fail at random moments. No reply is wrong, and no write takes effect late or twice.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SeededFaultTests
 {
     private static IEnumerable<int> Seeds => Enumerable.Range(TestRun.Seed, TestRun.Count(1, whenLong: 3, whenSoak: 12));

@@ -20,6 +20,7 @@ public sealed class SlowPageTests
 
     [Theory]
     [MemberData(nameof(Faults))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void What_a_page_of_PHP_has_read_survives_the_change_of_its_instance(StorageKind kind, Fault fault) =>
         ProxySite.Run(kind, TestRun.Seed, async site =>
         {
@@ -98,6 +99,7 @@ public sealed class SlowPageTests
         });
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void On_Cassandra_a_later_timestamp_stops_a_page_of_70_seconds() =>
         ProxySite.Run(StorageKind.Cassandra, TestRun.Seed, async site =>
         {

@@ -42,6 +42,7 @@ public sealed class SubscriberTests : IDisposable
         );
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void It_gets_no_waiting_push_before_or_after_its_confirmation() =>
         Run(
             async (site, proxy) =>

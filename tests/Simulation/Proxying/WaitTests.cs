@@ -10,6 +10,7 @@ public sealed class WaitTests
     [Theory]
     [InlineData(StorageKind.Alone, 0)]
     [InlineData(StorageKind.Cassandra, 1)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_count_that_cannot_grow_comes_at_once(StorageKind kind, int count) =>
         ProxySite.Run(kind, TestRun.Seed, async site =>
         {
@@ -30,6 +31,7 @@ public sealed class WaitTests
     [InlineData(5_000, 5)]
     [InlineData(0, 150)]
     [InlineData(long.MaxValue, 150)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_lagging_replica_costs_the_timeout_and_is_no_hang_of_the_instance(long timeout, int seconds) =>
         Run(
             async (site, redis, replicas) =>

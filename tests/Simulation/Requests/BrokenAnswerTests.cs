@@ -100,6 +100,7 @@ public sealed class BrokenAnswerTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Drained_a_coordinator_finishes_what_it_has_and_gets_nothing_new()
     {
         using RequestSite site = new(set: options => options with { SpeculativeDelayMin = null });

@@ -39,6 +39,7 @@ public sealed class FailingWritesTests
     [InlineData("write timeout", 3)]
     [InlineData("server error", 3)]
     [InlineData("overloaded", 3)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_write_that_all_coordinators_fail_has_few_attempts_and_reads_stay_available(string failure, int nodes)
     {
         using RequestSite site = new(nodes, store: new CassandraStoreOptions());

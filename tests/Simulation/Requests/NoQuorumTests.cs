@@ -23,6 +23,7 @@ public sealed class NoQuorumTests(ITestOutputHelper output)
     [InlineData("kill", 3)]
     [InlineData("power-loss", 3)]
     [InlineData("kill two of three", 3)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Requests_wait_for_ten_seconds_and_then_fail_at_once(string outage, int nodes)
     {
         using RequestSite site = new(nodes);
@@ -46,6 +47,7 @@ public sealed class NoQuorumTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Recoveries))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Requests_are_served_within_a_second_of_the_recovery(string outage, double rate)
     {
         foreach (double seconds in new[] { 20, 23.3, 31.7 })
@@ -68,6 +70,7 @@ public sealed class NoQuorumTests(ITestOutputHelper output)
     [InlineData("pause", false)]
     [InlineData("unavailable", true)]
     [InlineData("no reply", true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void The_first_request_after_a_quiet_time_is_served(string outage, bool isOneStillSilent)
     {
         for (int node = 0; node < 3; node++)

@@ -105,6 +105,7 @@ public sealed class RetryTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Retries_that_are_in_vain_draw_on_a_budget()
     {
         using RequestSite site = AllAsked(nodes: 6);
@@ -184,6 +185,7 @@ public sealed class RetryTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_retry_that_the_budget_refuses_is_made_when_there_is_room()
     {
         using RequestSite site = AllAsked(nodes: 6);
@@ -201,6 +203,7 @@ public sealed class RetryTests
 
     /// <summary>The one beside the first attempt fails; what follows is the request's first retry.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_second_attempt_beside_the_first_is_no_retry()
     {
         using RequestSite site = AllAsked(nodes: 6, isSpeculative: true);

@@ -43,6 +43,7 @@ public sealed class StallTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Stalls))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_stalled_cluster_gets_at_most_one_and_a_half_times_its_load(
         string stall,
         double rate,
@@ -90,6 +91,7 @@ public sealed class StallTests(ITestOutputHelper output)
     [InlineData(28, 0.9)]
     [InlineData(150, 0.5)]
     [InlineData(150, 0.9)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_cluster_that_serves_some_writes_by_chance_gets_up_to_about_twice_its_load(int rate, double stalls)
     {
         using RequestSite site = new(hasRemote: false);
@@ -106,6 +108,7 @@ public sealed class StallTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(SickNodes))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void One_sick_node_fails_no_request_right_after_a_stall(string stall, string sickness, double rate)
     {
         foreach (int seed in Enumerable.Range(TestRun.Seed, TestRun.Count(1, whenLong: 5, whenSoak: 40)))

@@ -23,6 +23,7 @@ public sealed class BackupMessageTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_a_restore_the_last_backup_is_the_restored_one_until_the_next(int count)
     {
         await BackUpDailyAsync([.. Enumerable.Range(1, count).Select(number => PathOf($"{number}"))]);

@@ -58,6 +58,7 @@ public sealed class HardenedConfigurationTests
     [InlineData("user default on > ~* &* +@all")]
     [InlineData("user default on nopass ~sess:* +@fast\nuser app on nopass ~* &* +@all")]
     [InlineData("rename-command CONFIG hidden\nrename-command KEYS find\nrename-command DEBUG \"\"\nrename-command DEL ''")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_login_may_do_the_same_as_on_Redis(string lines)
     {
         ForeignProgram.SkipUnlessInstalled("/usr/bin/redis-server");

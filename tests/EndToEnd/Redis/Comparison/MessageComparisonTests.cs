@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Redis.Comparison;
 
 /// <summary>Subscribers and publishers get what they get from Redis 7.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class MessageComparisonTests
 {
     [Fact]

@@ -59,6 +59,7 @@ public sealed class RedisCommandLineTests
     [Theory]
     [InlineData("@hunter2", "-NOAUTH")]
     [InlineData("", "+PONG")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_the_flag_sets_a_password_and_an_open_store_names_the_variable(string password, string reply)
     {
         using TemporaryFolder folder = new();
@@ -100,6 +101,7 @@ public sealed class RedisCommandLineTests
     [InlineData("""set -- "$@" --requirepass $' hunter2\r'""", " hunter2\r")]
     [InlineData("""set -- "$@" '--requirepass "hunter2\x00\n\xc3\xa4"'""", "hunter2\0\n\u00C3\u00A4")]
     [InlineData("""exec 5< <(echo requirepass hunter2); set -- "$@" --include /dev/fd/5""", "hunter2")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_server_asks_for_the_very_password_that_Redis_would(string script, string password)
     {
         using TemporaryFolder folder = new();
@@ -132,6 +134,7 @@ public sealed class RedisCommandLineTests
     [InlineData("--requirepass $'hunter2\\xe4'", "is not valid UTF-8")]
     [InlineData("--include 'closed/[0-9]*.conf'", "closed to this user")]
     [InlineData("--include '*/1.conf'", "closed to this user")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_password_that_it_cannot_read_stops_the_start(string flags, string cause)
     {
         using TemporaryFolder folder = new();
@@ -152,6 +155,7 @@ public sealed class RedisCommandLineTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_files_that_the_configuration_names_may_lie_in_the_folder_of_a_new_store()
     {
         using TemporaryFolder folder = new();

@@ -14,6 +14,7 @@ public sealed class RedisComparisonTests
     public void Every_command_has_a_shape() => Assert.Equal(CommandShapes.Compared.Order(), CommandShapes.ByName.Keys.Order());
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task The_embedded_store_answers_random_commands_as_Redis_does() => CompareEmbeddedStoreAsync(hasProxy: false);
 
     [Fact]

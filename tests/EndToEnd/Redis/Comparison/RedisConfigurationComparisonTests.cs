@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.Acceptance.Redis.Comparison;
 
 /// <summary>Holdfast and a real <c>redis-server</c> get the same generated files and flags.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class RedisConfigurationComparisonTests
 {
     /// <summary>All causes for which Holdfast may refuse a generated configuration that Redis takes.</summary>

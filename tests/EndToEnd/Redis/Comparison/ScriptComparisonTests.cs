@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Holdfast.Acceptance.Redis.Comparison;
 
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ScriptComparisonTests
 {
     [Fact]

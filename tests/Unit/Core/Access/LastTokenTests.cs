@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Access;
 
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LastTokenTests
 {
     [Theory]

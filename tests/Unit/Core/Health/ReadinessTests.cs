@@ -15,6 +15,7 @@ public sealed class ReadinessTests
     private const string Target = TestServer.Base + "foo";
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_store_started_on_a_full_disk_serves_its_reads()
     {
         using var folder = new TemporaryFolder();
@@ -74,6 +75,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task While_the_store_is_being_opened_the_service_is_alive_and_not_ready()
     {
         var bound = new TaskCompletionSource();

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.Tests.Health;
 
 /// <summary>A running server checks its store by entries of its own.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StoreChecksTests
 {
     [Fact]

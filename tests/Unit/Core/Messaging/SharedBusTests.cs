@@ -94,6 +94,7 @@ public sealed class SharedBusTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_commit_in_doubt_sends_its_messages_once()
     {
         var ((publisher, store), listener) = (Start(), Start().Broker);

@@ -15,6 +15,7 @@ public sealed class TreeSurveyTests
     private readonly Random _random = new(TestRun.Seed);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Items_that_were_added_once_keep_their_order_in_any_mix_of_versions()
     {
         List<(Page Top, Dictionary<long, byte[]> Pages)> commits = [];

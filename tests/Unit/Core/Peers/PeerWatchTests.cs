@@ -18,6 +18,7 @@ public sealed class PeerWatchTests
     private int _questions;
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_slow_start_does_not_count_towards_the_three_seconds()
     {
         using CancellationTokenSource stopping = new();

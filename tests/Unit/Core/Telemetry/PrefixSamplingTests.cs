@@ -16,6 +16,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
     private readonly Random _random = new(1);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_busy_instance_looks_at_few_requests_and_still_has_the_sums()
     {
         const int Pairs = 100_000;
@@ -42,6 +43,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void One_key_that_is_saved_all_the_time_is_found_among_many_new_ones(ulong seed)
     {
         PrefixCounts counts = new([], _time, seed);
@@ -70,6 +72,7 @@ public sealed class PrefixSamplingTests(ITestOutputHelper output)
     [InlineData(8, 2, 0.08, 0.16)]
     [InlineData(8, 10, 0.55, 0.7)]
     [InlineData(8, 100, 0.9, 0.99)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Behind_a_load_balancer_the_shares_are_too_low_and_rise_with_the_rewrites(
         int instances,
         int saves,

@@ -26,6 +26,7 @@ public sealed class PrefixTests
     [InlineData("HSET sess:a f 1|HSET sess:a f 2|HGET sess:a f", 3, 2, 0.5, 0.0)]
     [InlineData("MSET sess:a 1 sess:b 1|MGET sess:a sess:b sess:c", 5, 2, 0.0, 0.0)]
     [InlineData("SET sess:a 1|SELECT 15|SET sess:a 1", 2, 2, 0.0, 0.0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Redis_commands_count_for_the_prefix_of_each_key(
         string commands,
         int requests,
@@ -61,6 +62,7 @@ public sealed class PrefixTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Both_listeners_count_into_one_row_and_no_id_is_shown()
     {
         await using var server = await EmbeddedServer.StartAsync(time: _time);

@@ -25,6 +25,7 @@ public sealed class WriterTests
     [InlineData("EVAL redis.call('incr','a');redis.call('incr','a');redis.call('set','b',1) 0", 3, 1, 1)]
     [InlineData("EVAL redis.call('incr','a');error('late') 0", 1, 1, 0)]
     [InlineData("INCR a|GET a|EXPIRE a 100|HSET a f 1|DEL a|SET b 1 PXAT 1", 1, 1, 0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_value_that_Redis_commands_store_counts_once(string commands, int writes, int newKeys, int unknownKeys)
     {
         await using var server = await EmbeddedServer.StartAsync(time: _time);

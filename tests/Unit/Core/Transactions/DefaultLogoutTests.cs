@@ -255,6 +255,7 @@ public sealed class DefaultLogoutTests : IDisposable
     [Theory]
     [InlineData(User)]
     [InlineData("""{"cookie":{"originalMaxAge":null},"user":"ada"}""")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_status_says_if_a_logout_only_removes_the_user(string user)
     {
         await using var server = await EmbeddedServer.StartAsync();

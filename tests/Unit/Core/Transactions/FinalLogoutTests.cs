@@ -23,6 +23,7 @@ public sealed class FinalLogoutTests
     [InlineData("SELECT 3; SET s:1 in; DEL s:1")]
     [InlineData("SET s:1 in; DEL s:1; FLUSHALL")]
     [InlineData("DEL s:1; SET s:1 lock NX; DEL s:1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task A_write_after_a_logout_is_acknowledged_dropped_and_counted(string logout) =>
         AssertAsync(logout, "SET s:1 late EX 600; EXISTS s:1", "+OK; :0", dropped: 1);
 
@@ -35,6 +36,7 @@ public sealed class FinalLogoutTests
     [InlineData("SELECT 3; DEL s:1; SELECT 0")]
     [InlineData("SET s:1 in; MULTI; DEL s:1; HSET s:1 f v; EXEC")]
     [InlineData("EVAL redis.call('DEL',KEYS[1])redis.call('HSET',KEYS[1],'f','v') 1 s:1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Other_changes_are_no_logout(string before) => AssertAsync(before, "SET s:1 v; GET s:1", "+OK; $1 v", dropped: 0);
 
     [Fact]
@@ -52,6 +54,7 @@ public sealed class FinalLogoutTests
     [InlineData("MULTI; HSET s:1 f v; EXPIRE s:1 60; INCR n; EXEC; GET n", "+OK; +QUEUED; +QUEUED; +QUEUED; *3 :1 :1 :1; $1 1")]
     [InlineData("MULTI; DEL s:1; HSET s:1 f v; EXEC", "+OK; +QUEUED; +QUEUED; *2 :0 :1")]
     [InlineData("EVAL return(redis.call('SET',KEYS[1],'v')) 1 s:1", "+OK")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task Every_kind_of_save_is_dropped_and_the_rest_of_its_transaction_is_kept(string writes, string replies) =>
         AssertAsync("SET other o; SET s:1 in; DEL s:1", $"{writes}; EXISTS s:1", $"{replies}; :0", dropped: 1);
 
@@ -59,6 +62,7 @@ public sealed class FinalLogoutTests
     [InlineData("SET s:1 me NX PX 30000", "+OK")]
     [InlineData("SETNX s:1 me", ":1")]
     [InlineData("MSETNX s:1 me s:2 me", ":1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task A_lock_can_be_taken_again_and_its_owner_can_write_and_renew_it(string take, string reply) =>
         AssertAsync(
             "SET s:1 first NX; DEL s:1",
@@ -74,6 +78,7 @@ public sealed class FinalLogoutTests
     [InlineData("RPUSH s:1 a; RPUSH s:1 b", ":1; :2")]
     [InlineData("SADD s:1 a; SCARD s:1", ":1; :1")]
     [InlineData("SET s:1 [1]; GET s:1", "+OK; $3 [1]")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public Task A_counter_or_a_list_is_no_session_even_under_the_prefix(string writes, string replies) =>
         AssertAsync("SET s:1 in; DEL s:1", writes, replies, dropped: 0);
 

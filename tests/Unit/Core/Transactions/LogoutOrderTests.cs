@@ -30,6 +30,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("EVAL redis.call('SET',KEYS[1],'late') 1 s", "DEL s")]
     [InlineData("SET s late", "FLUSHDB")]
     [InlineData("DEL other; PING; SET s late", "FLUSHDB")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_that_arrived_before_a_logout_does_not_undo_it(string page, string logout)
     {
         await AskAsync("SET s in");
@@ -68,6 +69,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("MULTI; DEL s; HMSET s f v g w; HDEL s g; EXPIRE s 60; HSET s h x; EXEC", "DEL s", "++++++-")]
     [InlineData("MULTI; SET s late; SADD other s; EXEC; PING", "DEL s", "+++-+")]
     [InlineData("MULTI; SET s late; APPEND s r; EXEC", "GETDEL s", "+++-")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_save_that_does_not_fit_before_the_logout_is_refused_whole(
         string page,
         string logout,
@@ -93,6 +95,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("MULTI; DEL s; HSET s f quick; EXEC", "$4 late")]
     [InlineData("DEL s; MGET a b c d e f g h i j k l m n o p q; HSET s f quick", "$4 late")] // three batches
     [InlineData("DEL s; PING; HSET s f quick", "$5 quick")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Two_pages_that_delete_a_session_to_save_it_do_not_lose_it(string other, string value)
     {
         await AskAsync("HSET s f in");
@@ -130,6 +133,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("SET s 5", "INCR s", "DEL s", 900, "GET s", "$1 1")]
     [InlineData("HSET s f v", "HSET s g w", "MULTI; HGETALL s; DEL s; EXEC", 900, "HGET s g", "$1 w")]
     [InlineData("SET s in", "DEL s; PING; SET s again", "PING", 900, "GET s", "$5 again")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_saves_are_stopped_and_only_by_a_later_logout(
         string before,
         string page,
@@ -150,6 +154,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     [InlineData("DEL s", 1)]
     [InlineData("DEL s", 3)]
     [InlineData("GETDEL s", 1)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_repeated_logout_that_finds_no_key_still_drops_a_quick_write_from_before_the_first(string again, int times)
     {
         await AskAsync("SET s in");
@@ -229,6 +234,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task HTTP_refuses_a_held_write_if_the_logout_has_shown_that_there_was_none()
     {
         var written = await RaceAsync(() => _server.SendAsync("POST", "s", [1]), () => AskAsync("DEL s"));
@@ -249,6 +255,7 @@ public sealed class LogoutOrderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_that_is_older_than_any_tombstone_fails()
     {
         var replies = await RaceAsync(() => AskAsync("SET x 1; PING; SET s late"), () => AskAsync("PING"), gapMs: 301_000);

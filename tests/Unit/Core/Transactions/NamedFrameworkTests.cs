@@ -33,6 +33,7 @@ public sealed class NamedFrameworkTests
     [InlineData("laravel", "laravel_database_5c785c036466adea360111aa28563bfd556b5fba", 0, false)]
     [InlineData("aspnetcore", "0b9c6f1e-5a3d-1c7b-0e21-7d4f8a6b3c10", 0, false)]
     [InlineData("gorilla", "session_AAAAAAAAAAAAAAAAAAAAAAAAAA234567BBBBBBBBBBBBBBBBBBBB", 0, false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_logout_is_final_for_exactly_the_named_sessions_whose_id_is_not_used_again(
         string named,
         string key,

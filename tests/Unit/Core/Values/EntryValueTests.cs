@@ -34,6 +34,7 @@ public sealed class EntryValueTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_list_follows_its_model()
     {
         ListValue list = new(default, s_meter);

@@ -9,6 +9,7 @@ public sealed class PackedSearchTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void It_finds_what_a_walk_over_the_names_finds(int width)
     {
         Random random = new(TestRun.Seed);

@@ -22,6 +22,7 @@ public sealed class SortedSetValueTests
 
     /// <summary>It grows to several blocks, and shrinks again.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void It_follows_its_model()
     {
         SortedSetValue set = new(default, IMemoryMeter.None);

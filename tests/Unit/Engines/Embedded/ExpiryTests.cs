@@ -14,6 +14,7 @@ public sealed class ExpiryTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_entry_is_there_to_its_last_millisecond_and_gone_after_it(bool cached)
     {
         await using EmbeddedSessionStore store = Open(cached);
@@ -56,6 +57,7 @@ public sealed class ExpiryTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_clock_that_is_a_day_ahead_after_a_boot_deletes_nothing_for_good()
     {
         await using (EmbeddedSessionStore store = Open(cached: false))

@@ -42,6 +42,7 @@ public sealed class KeyListingTests : IDisposable
     [InlineData("{0}", "{0}\r\n")]
     [InlineData("{0}\n{0}\n", "\uFEFF{0}\r\n{0}\r\n")]
     [InlineData("{0}\r\n{0}\r\n", "{0}\n{0}")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_key_file_with_other_line_ends_lists_the_same_keys(string written, string later)
     {
         await using (var store = _folder.Open(change: options => options.ListingSecret = BytesOf(written)))
@@ -63,6 +64,7 @@ public sealed class KeyListingTests : IDisposable
     [InlineData(1, EntryKind.Bytes, false)]
     [InlineData(0, EntryKind.Bytes, true)]
     [InlineData(0, EntryKind.SortedSet, false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_backup_restores_each_kind_of_entry(int database, EntryKind kind, bool lists)
     {
         using DataFolder restored = new();
@@ -78,6 +80,7 @@ public sealed class KeyListingTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flush_holds_after_a_restart_and_gives_the_files_back()
     {
         await using (var store = _folder.Open())

@@ -33,6 +33,7 @@ public sealed class StandbyRuleTests
     [InlineData("timelines")]
     [InlineData("restarts")]
     [InlineData("silent hosts")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void The_seeds_catch_a_rule_that_ignores(string ignored)
     {
         Assert.NotEqual(

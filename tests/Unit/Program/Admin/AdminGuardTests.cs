@@ -27,6 +27,7 @@ public sealed class AdminGuardTests
     [InlineData("Host", "localhost:1", 200)]
     [InlineData("Host", "127.0.0.2", 200)]
     [InlineData("Host", "[::1]:8089", 200)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_web_page_cannot_read_the_admin_port_and_an_operator_can(string header, string value, int status)
     {
         await using var server = await TestServer.StartAsync();

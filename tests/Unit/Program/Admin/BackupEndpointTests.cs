@@ -102,6 +102,7 @@ public sealed class BackupEndpointTests : IAsyncLifetime
     [InlineData("null")]
     [InlineData("[")]
     [InlineData("")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Anything_but_an_absolute_path_is_a_problem(string body)
     {
         using HttpRequestMessage request = new(HttpMethod.Post, AdminApi.Backup.Path)

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.Tests.Admin;
 
 /// <summary>The keys are those that ASP.NET Core writes.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class KeyRingTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Cli;
 
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ListingKeyCommandTests
 {
     [Fact]

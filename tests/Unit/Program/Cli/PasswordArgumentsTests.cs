@@ -3,6 +3,7 @@ using Xunit;
 namespace Holdfast.Tests.Cli;
 
 /// <summary>What other users of the machine see of a server's command line.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class PasswordArgumentsTests
 {
     [Theory]

@@ -151,6 +151,7 @@ public sealed class SetupTests : IDisposable
     [Theory]
     [InlineData("old")]
     [InlineData("\ufeffold\r\n\r\n")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_password_can_be_appended_to_a_file_from_any_editor(string saved)
     {
         Write();

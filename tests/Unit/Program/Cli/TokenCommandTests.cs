@@ -11,6 +11,7 @@ public sealed class TokenCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task It_prints_a_new_token_and_its_line()
     {
         var (exitCode, output, _) = await HoldfastProcess.RunAsync(_folder.Path, ["token", "wiki", "--rights", "read,write", "--prefix", "enwiki:", "--prefix", "dewiki:"]);
@@ -62,6 +63,7 @@ public sealed class TokenCommandTests : IDisposable
     [InlineData("wiki", "read * #", "a space")]
     [InlineData("wiki", "all", "the rights")]
     [InlineData("wi:ki", "read", "the name")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task It_prints_no_line_that_the_server_refuses(string name, string rights, string expected)
     {
         var (exitCode, output, error) = await HoldfastProcess.RunAsync(_folder.Path, ["token", name, "--rights", rights]);
@@ -83,6 +85,7 @@ public sealed class TokenCommandTests : IDisposable
     [Theory]
     [InlineData("config", "check", "f.yaml")]
     [InlineData("serve", "--config", "f.yaml")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Errors_of_the_access_file_are_errors_of_the_configuration(params string[] command)
     {
         _folder.Write("f.yaml", "access: {file: access}\nlisten_port: 0\nadmin: {listen_port: 0}\n");

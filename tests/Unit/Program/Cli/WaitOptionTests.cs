@@ -20,6 +20,7 @@ public sealed class WaitOptionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_new_reason_to_wait_is_reported_once()
     {
         using var limit = Eventually.CancelAtLimit();

@@ -13,6 +13,7 @@ public sealed class ForeignPasswordTests : IDisposable
     [Theory]
     [InlineData("REDIS_PASSWORD", "hunter2")]
     [InlineData("VALKEY_PASSWORD_FILE", "password")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_password_of_Bitnamis_image_is_in_force(string name, string value)
     {
         _folder.Write("password", "hunter2\n");

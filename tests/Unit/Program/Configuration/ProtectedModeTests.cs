@@ -6,6 +6,7 @@ namespace Holdfast.Tests.Configuration;
 public sealed class ProtectedModeTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_server_without_a_password_refuses_to_start_on_all_addresses()
     {
         using TemporaryFolder folder = new();

@@ -219,6 +219,7 @@ public sealed class RedisTranslationTests
     [InlineData("include redis.conf\n")]
     [InlineData("'\n")]
     [InlineData("a ")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_large_file_that_includes_itself_is_refused_within_bounded_memory(string part)
     {
         using TemporaryFolder folder = new();

@@ -30,6 +30,7 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Sessions_need_a_valid_certificate_and_health_checks_do_not()
     {
         await using var server = await TestServer.StartAsync(Options());
@@ -54,6 +55,7 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_access_file_gives_rights_by_certificate_name_and_a_token_needs_a_certificate_too()
     {
         var options = Options();
@@ -74,6 +76,7 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_new_authority_replaces_the_old_one_and_a_broken_file_does_not()
     {
         var options = Options();
@@ -129,6 +132,7 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_client_with_an_intermediate_certificate_can_connect_again()
     {
         await using var server = await TestServer.StartAsync(Options());

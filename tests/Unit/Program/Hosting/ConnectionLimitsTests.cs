@@ -88,6 +88,7 @@ public sealed class ConnectionLimitsTests
 
     /// <summary>On real time, since Kestrel's clock is its own: some ten seconds.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_head_or_a_body_that_does_not_come_is_given_up_and_stores_nothing()
     {
         await using var server = await TestServer.StartAsync();

@@ -28,6 +28,7 @@ public sealed class DepoolingTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_instance_out_of_use_is_not_ready_and_serves_and_remembers_the_reason_over_a_restart()
     {
         await using (var first = await TestServer.StartAsync(_options))
@@ -69,6 +70,7 @@ public sealed class DepoolingTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_a_writable_folder_a_shared_storage_remembers_it()
     {
         _options.Admin.StateFolder = _folder.Write("file", "no folder");

@@ -9,6 +9,7 @@ namespace Holdfast.Tests.Hosting;
 
 /// <summary>A collector that is away, or takes a connection and says nothing, is nothing that a request or an operator waits for.</summary>
 [Collection("traces")] // a collector of one test would also get the traces of the others
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class OtlpExportTests
 {
     private const string Target = TestServer.Base + "foo";

@@ -55,6 +55,7 @@ public sealed class RenewedFilesTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_access_file_that_stays_empty_admits_nobody(bool isMissingFirst)
     {
         var path = _folder.Write("access", Holdfast.Access.AccessList.Format("wiki", "token"u8, "read", []) + "\n");

@@ -37,6 +37,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Neither_a_read_nor_the_copy_undoes_a_change_since_the_change_over()
     {
         await using var instance = await StartAsync(_store, _old);
@@ -76,6 +77,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_copier_that_wakes_after_the_end_revives_nothing()
     {
         await using var instance = await StartAsync(_store, _old);
@@ -159,6 +161,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_warning_of_another_writer_outlasts_a_restart()
     {
         await using (var first = await StartAsync(_store, _old))
@@ -191,6 +194,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_state_that_gets_lost_after_the_change_over_is_written_again()
     {
         await using var instance = await StartAsync(_store, _old);
@@ -205,6 +209,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_listing_sessions_come_over_when_used_and_the_move_ends_when_none_is_left()
     {
         await using var old = await EmbeddedServer.StartAsync(options => options.ListingKeyFile = null);
@@ -223,6 +228,7 @@ public sealed class MoverTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task High_databases_move_in_from_a_store_with_fewer_of_them()
     {
         await using var old = await EmbeddedServer.StartAsync(options => options.Redis.DatabaseCount = 20);

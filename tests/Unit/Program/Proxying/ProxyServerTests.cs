@@ -44,6 +44,7 @@ public sealed class ProxyServerTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Its_status_names_a_client_that_writes_with_a_script()
     {
         await using var instance = await EmbeddedServer.StartAsync();
@@ -67,6 +68,7 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("FLUSHALL", false)]
     [InlineData("FLUSHDB", true)]
     [InlineData("FLUSHALL", true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flush_that_is_turned_off_is_refused_on_every_way(string flush, bool isProxied)
     {
         const string Password = "a password of the application";
@@ -95,6 +97,7 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("/admin/history/recent", "\"requests\"")]
     [InlineData("/admin/tables", "\"parts\"")]
     [InlineData("/admin/events", "redis://127.0.0.1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task It_serves_the_status_page_but_not_to_other_sites(string path, string expected)
     {
         await using var instance = await EmbeddedServer.StartAsync();
@@ -127,6 +130,7 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("proxy.tls: {ca: CA, server_name: other.test}", "certificate")]
     [InlineData("proxy.tls: {server_name: store.test}", "certificate")]
     [InlineData("", "both or neither use TLS")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_instance_that_it_cannot_trust_gets_no_command_and_the_log_says_why(string settings, string reason)
     {
         await using var instance = await StartSecureInstanceAsync();
@@ -163,6 +167,7 @@ public sealed class ProxyServerTests : IDisposable
     [InlineData("NOSUCH a\r\n")]
     [InlineData("\r\n*0\r\nGET\r\n")]
     [InlineData("EXEC\r\n")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Bad_input_gets_the_answer_of_an_instance(string bytes)
     {
         await using var instance = await EmbeddedServer.StartAsync();
@@ -187,6 +192,7 @@ public sealed class ProxyServerTests : IDisposable
         Assert.Equal(expected, ProxyOptions.Parse(text) is { } name ? $"{name.Host}:{name.Port}" : null);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task It_closes_idle_clients_but_no_subscriber()
     {
         await using var instance = await EmbeddedServer.StartAsync();
@@ -234,6 +240,7 @@ public sealed class ProxyServerTests : IDisposable
     [Theory]
     [InlineData(null, "-LOADING ")]
     [InlineData("secret", "-NOAUTH ")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Beyond_loopback_it_lends_its_certificate_to_nobody(string? password, string reply)
     {
         await using var instance = await StartSecureInstanceAsync(password);

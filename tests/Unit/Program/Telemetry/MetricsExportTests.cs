@@ -14,6 +14,7 @@ public sealed class MetricsExportTests
 
     /// <summary>The largest number of coordinators, each of which changes its address seven times: whoever is there is told by name, and who is gone is not.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task However_often_coordinators_change_their_addresses_each_has_its_series()
     {
         const int coordinators = 128;

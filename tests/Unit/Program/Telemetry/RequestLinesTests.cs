@@ -22,6 +22,7 @@ public sealed class RequestLinesTests
     [InlineData("POST", false, 503)]
     [InlineData("DELETE", true, 500)]
     [InlineData("DELETE", false, 503)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_line_of_a_request_that_fails_has_its_id_and_its_trace(string method, bool throws, int status)
     {
         var options = TestServer.Options();

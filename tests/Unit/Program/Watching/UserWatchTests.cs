@@ -29,6 +29,7 @@ public sealed class UserWatchTests : IDisposable
     public void Dispose() => _meters.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_sample_stays_bounded_and_estimates_the_sessions()
     {
         for (var second = 0; second < 50; second++)
@@ -177,6 +178,7 @@ public sealed class UserWatchTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_alarm_ends_after_five_minutes_and_is_shown_for_an_hour()
     {
         LogIn(Enumerable.Range(0, 100));
@@ -207,6 +209,7 @@ public sealed class UserWatchTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_flush_of_a_cache_raises_no_alarm_and_explains_no_cookie()
     {
         LogIn(Enumerable.Range(0, 100));

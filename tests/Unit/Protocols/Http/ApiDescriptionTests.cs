@@ -38,6 +38,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
 
     /// <summary>Whatever the description says can be answered is answered so by a running server, and nothing is left over.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Every_answer_it_describes_is_given_by_the_server()
     {
         var document = await DocumentAsync();

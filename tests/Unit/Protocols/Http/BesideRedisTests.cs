@@ -16,6 +16,7 @@ public sealed class BesideRedisTests : IDisposable
     [Theory]
     [InlineData("--redis ./redis.sock")]
     [InlineData("--container --listen 127.0.0.1 --data data --redis 127.0.0.1:0")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_request_for_a_session_gets_the_remedy_and_health_checks_work(string options)
     {
         await using var server = HoldfastProcess.StartWithDefaults(_folder.Path, ["serve", "--port", "0", .. options.Split(' ')]);

@@ -88,6 +88,7 @@ public sealed class BufferBudgetTests
 
     /// <summary>Without the budget, the process would hold all of the bodies.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Half_sent_bodies_do_not_fill_the_memory()
     {
         const int Clients = 600;

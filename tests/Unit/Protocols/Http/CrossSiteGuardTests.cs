@@ -41,6 +41,7 @@ public sealed class CrossSiteGuardTests
     [InlineData("127.0.0.1.example.org", 403)]
     [InlineData("192.0.2.1", 403)]
     [InlineData("", 403)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Where_only_loopback_is_served_another_Host_is_answered_403(string host, int status)
     {
         var options = TestServer.Options();
@@ -68,6 +69,7 @@ public sealed class CrossSiteGuardTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task With_a_configuration_file_a_browser_needs_a_local_Host_and_other_clients_do_not()
     {
         const string Browser = "User-Agent: Mozilla/5.0 (X11; Linux x86_64)\r\nAccept-Language: en-US,en;q=0.9\r\n";

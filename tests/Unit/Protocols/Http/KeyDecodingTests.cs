@@ -29,6 +29,7 @@ public sealed class KeyDecodingTests : IAsyncLifetime
     [InlineData("a%23b", "a#b")]
     [InlineData("a;b=c,d", "a;b=c,d")]
     [InlineData("%0a%09%7f", "\n\t\u007f")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_key_is_the_decoded_segment(string sent, string key)
     {
         var answer = await _server.SendAsync("POST", TestServer.Base + sent, [1]);

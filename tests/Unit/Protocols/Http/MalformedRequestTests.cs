@@ -12,6 +12,7 @@ public sealed class MalformedRequestTests(ITestOutputHelper output)
     private const string Target = TestServer.Base + "foo";
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_server_answers_4xx_or_closes_and_serves_the_next_good_request()
     {
         await using var server = await TestServer.StartAsync();
@@ -179,6 +180,7 @@ public sealed class MalformedRequestTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Half_sent_requests_that_stay_open_keep_nobody_else_waiting()
     {
         await using var server = await TestServer.StartAsync();

@@ -21,6 +21,7 @@ public sealed class PreconditionTests
     [InlineData("DELETE", "If-None-Match: *", "old", 412, "old")]
     [InlineData("PUT", "Content-Range: bytes 0-2/10", "old", 400, "old")]
     [InlineData("POST", "Content-Range: bytes 0-2/3", null, 400, null)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_change_happens_only_as_its_headers_ask(
         string method,
         string header,

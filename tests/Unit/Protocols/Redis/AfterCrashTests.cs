@@ -9,6 +9,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>The disk has a later expiry for a renewed key. A copy of the running store's synced files shows what a power cut can leave.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class AfterCrashTests : IAsyncLifetime
 {
     private const string Spring = "spring:session:sessions:0b6f3a52-7c1e-4d0a-9f43-5a8e2d6c1b79";

@@ -13,6 +13,7 @@ public sealed class BackupCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task When_LASTSAVE_has_changed_the_newest_backup_has_the_earlier_writes()
     {
         await using var server = await EmbeddedServer.StartAsync(options => options.Backup.Path = _folder.Path);
@@ -51,6 +52,7 @@ public sealed class BackupCommandTests : IDisposable
     [Theory]
     [InlineData("bgsave")]
     [InlineData("LASTSAVE")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_a_folder_the_client_and_the_operator_learn_the_remedy(string command)
     {
         await using var server = await EmbeddedServer.StartAsync();

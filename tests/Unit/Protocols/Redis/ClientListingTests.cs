@@ -37,6 +37,7 @@ public sealed class ClientListingTests
     [InlineData("USER default TYPE normal", ":1")]
     [InlineData("ADDR {0}", ":1")]
     [InlineData("{0}", "+OK")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_kill_closes_only_what_its_filters_name_and_drops_an_open_transaction(string filters, string reply)
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -76,6 +77,7 @@ public sealed class ClientListingTests
     [InlineData("admin", "CLIENT KILL USER wiki", "^:0")]
     [InlineData("admin", "CLIENT KILL USER site", "^:1")]
     [InlineData("admin", "CLIENT KILL USER nobody", "^-ERR No such user 'nobody'")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_list_needs_the_right_to_list_and_a_kill_the_right_to_flush(string caller, string command, string reply)
     {
         using Callers callers = new(

@@ -25,6 +25,7 @@ public sealed class CommandLimitTests
     [InlineData("RPUSH k HALF b", "LINSERT k AFTER b HALF", "LRANGE k 0 -1")]
     [InlineData("SET k HALF", "APPEND k HALF", "GET k")]
     [InlineData("SET k v", "SETRANGE k 1000 v", "GET k")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_entry_that_would_grow_past_the_limit_stays_as_it_was(string create, string grow, string read)
     {
         await using var server = await StartWithSmallValuesAsync();
@@ -46,6 +47,7 @@ public sealed class CommandLimitTests
     [InlineData("SADD", "SMOVE from to aHALF", "SCARD")]
     [InlineData("SADD", "SUNIONSTORE to from to", "SCARD")]
     [InlineData("RPUSH", "RPOPLPUSH from to", "LLEN")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_member_stays_where_it_was_if_its_target_is_full(string add, string move, string count)
     {
         await using var server = await StartWithSmallValuesAsync();
@@ -62,6 +64,7 @@ public sealed class CommandLimitTests
     [Theory]
     [InlineData("RPUSH list HALF HALF", Queued, TooLong)]
     [InlineData("SET large HALFHALF", TooLong, "-EXECABORT Transaction discarded because of previous errors.\r\n")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_limit_within_a_transaction_leaves_nothing_half_written(string command, string reply, string ofExec)
     {
         await using var server = await StartWithSmallValuesAsync();
@@ -80,6 +83,7 @@ public sealed class CommandLimitTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_queue_past_its_limit_is_refused_whole_and_gives_its_memory_back()
     {
         const int Values = 16;
@@ -111,6 +115,7 @@ public sealed class CommandLimitTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Thousands_of_keys_are_counted_and_deleted_with_one_command()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -151,6 +156,7 @@ public sealed class CommandLimitTests
     [Theory]
     [InlineData("FLUSHDB")]
     [InlineData("FLUSHALL")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flush_needs_its_right_and_a_caller_with_all_keys(string flush)
     {
         using Callers callers = new(("old", "read,write,delete", []), ("wiki", "flush", ["wiki:"]), ("admin", "flush", []));

@@ -12,6 +12,7 @@ namespace Holdfast.Tests.Redis;
 public sealed class CommandTableTests
 {
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_command_reaches_a_key_outside_the_prefixes_of_its_caller()
     {
         using Callers callers = new(("wiki", "read,write,delete", ["wiki:"]));

@@ -21,6 +21,7 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_field_is_lost_beside_other_fields_and_renewals()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -34,6 +35,7 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_lock_has_one_owner_and_each_token_one_user()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -50,6 +52,7 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_reader_sees_half_of_a_transaction()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -71,6 +74,7 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_read_and_write_under_WATCH_loses_no_update()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -90,6 +94,7 @@ public sealed class ContentionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Plain_writes_of_both_doors_do_not_starve_a_transaction()
     {
         await using var server = await EmbeddedServer.StartAsync();

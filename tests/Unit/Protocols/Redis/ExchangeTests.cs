@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>What real programs and public bug reports need, each as a short <see cref="Exchange"/>.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class ExchangeTests
 {
     public static TheoryData<string> Names { get; } =

@@ -13,6 +13,7 @@ public sealed class FullDiskLogoutTests : IDisposable
     [InlineData(20, true)]
     [InlineData(5_000, true)]
     [InlineData(5_000, false)] // as 0.4 wrote it
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_command_that_only_removes_works(int count, bool hasPages)
     {
         await FillAsync(count, hasPages);
@@ -57,6 +58,7 @@ public sealed class FullDiskLogoutTests : IDisposable
     [InlineData("MULTI|DEL session|ZREMRANGEBYRANK z 3 -1|EXEC")]
     [InlineData("EVAL redis.call('DEL',KEYS[1]);redis.call('ZREM',KEYS[2],'7') 2 session z")]
     [InlineData("ZADD z 1 new|DEL session|ZREM z 7|SET other v")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_logout_with_an_index_works_and_stays_final(string logout)
     {
         await FillAsync(5_000, hasPages: true);

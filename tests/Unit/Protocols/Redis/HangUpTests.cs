@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>Clients whose own timeout ends their wait in an outage.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class HangUpTests
 {
     [Theory]

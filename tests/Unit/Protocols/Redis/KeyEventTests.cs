@@ -33,6 +33,7 @@ public sealed class KeyEventTests
     [InlineData("SET a new")]
     [InlineData("DEL a")]
     [InlineData("INCR a")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_command_that_meets_an_expired_key_sends_its_event_once(string command)
     {
         await using var server = await StartAsync(options => options.ListingKeyFile = null);
@@ -95,6 +96,7 @@ public sealed class KeyEventTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_clock_that_is_ahead_removes_no_session_and_an_event_comes_when_its_time_is_confirmed(bool lists)
     {
         WrongClock clock = new(_time);
@@ -134,6 +136,7 @@ public sealed class KeyEventTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task What_a_client_has_set_survives_a_restart_until_the_setting_changes()
     {
         using TemporaryFolder folder = new();
@@ -182,6 +185,7 @@ public sealed class KeyEventTests
     [InlineData(false, "Egx", "Egx", 1)]
     [InlineData(false, null, "Eg", 0)]
     [InlineData(true, "Egx", "Egx", 0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_operator_hears_once_that_expired_needs_listing(
         bool canList,
         string? configured,

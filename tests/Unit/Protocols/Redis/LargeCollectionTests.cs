@@ -27,6 +27,7 @@ public sealed class LargeCollectionTests
     [InlineData("SADD", "#", "SADD k new,SPOP k,RENAME k other,EXPIRE other 36000,DEL other")]
     [InlineData("ZADD", "1 #", "ZADD k 2 new,ZPOPMIN k,ZREMRANGEBYRANK k 5 5")]
     [InlineData("RPUSH", "#", "LPUSH k new,RPOP k,LSET k 2000 new,LTRIM k 1 -1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_edit_writes_a_few_pages_and_no_item_in_the_clear(string add, string item, string edits)
     {
         await using var server = await StartAsync();
@@ -48,6 +49,7 @@ public sealed class LargeCollectionTests
     [InlineData("HSET", "# v", "HSCAN")]
     [InlineData("SADD", "#", "SSCAN")]
     [InlineData("ZADD", "1 #", "ZSCAN")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_scan_returns_pages_with_each_item_once(string add, string item, string scan)
     {
         await using var server = await StartAsync();
@@ -90,6 +92,7 @@ public sealed class LargeCollectionTests
     [InlineData(true, Mebibyte, @"^-ERR the value is longer than limits.max_value_bytes \(\d+\)\r")]
     [InlineData(true, Mebibyte + 1, "^-ERR a collection may have at most")]
     [InlineData(false, 4L << 30, "^-ERR .*limits.max_value_bytes.*redis.page_bytes is 0")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_limit_of_a_value_is_that_of_an_item_unless_the_operator_says_otherwise(
         bool hasPages,
         long collectionBytes,
@@ -178,6 +181,7 @@ public sealed class LargeCollectionTests
     [Theory]
     [InlineData("SADD")]
     [InlineData("EXPIRE")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_waits_for_the_lease_of_another_instance_but_a_read_does_not(string write)
     {
         await using var server = await StartAsync();
@@ -201,6 +205,7 @@ public sealed class LargeCollectionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_final_logout_drops_a_large_collection_with_its_pages()
     {
         await using var server = await StartAsync(options =>
@@ -217,6 +222,7 @@ public sealed class LargeCollectionTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_size_of_the_sessions_includes_the_pages_of_a_collection_that_has_shrunk()
     {
         await using var server = await EmbeddedServer.StartAsync();

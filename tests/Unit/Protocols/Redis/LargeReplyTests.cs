@@ -23,6 +23,7 @@ public sealed class LargeReplyTests
     [InlineData(12, Budget / 2, Never)]
     [InlineData(6, Budget / 2, Later)]
     [InlineData(6, 0, "*6")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_a_reply_that_could_fit_later_is_told_to_try_again(int keys, int heldBytes, string reply)
     {
         await using var server = await StartAsync();
@@ -33,6 +34,7 @@ public sealed class LargeReplyTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_pipeline_without_room_is_refused_without_decrypting_its_values_and_small_values_are_served()
     {
         await using var server = await StartAsync();
@@ -49,6 +51,7 @@ public sealed class LargeReplyTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_pipeline_whose_values_fit_only_one_by_one_reads_each_key_at_most_three_times()
     {
         await using var server = await StartAsync();
@@ -62,6 +65,7 @@ public sealed class LargeReplyTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_read_that_the_store_begins_again_is_counted_once()
     {
         await using var server = await StartAsync();
@@ -72,6 +76,7 @@ public sealed class LargeReplyTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Long_reads_leave_a_thread_to_the_others()
     {
         await using var server = await StartAsync();

@@ -16,6 +16,7 @@ public sealed class LivesAndLimitsTests
     [InlineData("default_ttl: 86400", 86400, 86400)]
     [InlineData("{default_ttl: 500, redis.default_ttl: 0}", -1, 500)]
     [InlineData("{default_ttl: 500, redis.default_ttl: 70}", 70, 500)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_a_setting_gives_a_life_to_a_write_without_a_time(string yaml, int life, int overHttp)
     {
         await using var server = await StartAsync(yaml);
@@ -61,6 +62,7 @@ public sealed class LivesAndLimitsTests
     [Theory]
     [InlineData("", 8 * Mebibyte, Mebibyte)]
     [InlineData("limits.max_value_bytes: 1MiB", Mebibyte, Mebibyte)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Values_are_larger_over_Redis_unless_the_limit_is_set(string yaml, int overRedis, int overHttp)
     {
         await using var server = await StartAsync(yaml);

@@ -31,6 +31,7 @@ public sealed class LockReleaseTests
         "local count = 0 for i, key in ipairs(KEYS) do if redis.call('get', key) == ARGV[1] then "
             + "redis.pcall('del', key) count = count + 1 end end return count"
     )]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_known_spelling_answers_as_in_Lua(string script)
     {
         await using var server = await EmbeddedServer.StartAsync();

@@ -27,6 +27,7 @@ public sealed class MessageTests
     [Theory]
     [InlineData("MULTI", "DEL session", "PUBLISH logouts kim", "EXEC")]
     [InlineData("EVAL redis.call('DEL',KEYS[1]);return(redis.call('PUBLISH','logouts','kim')) 1 session")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_message_leaves_once_and_after_the_commit_of_its_transaction(params string[] commands)
     {
         StoreRecorder store = new();
@@ -64,6 +65,7 @@ public sealed class MessageTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_subscriber_that_does_not_read_is_disconnected_and_the_others_get_everything()
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -124,6 +126,7 @@ public sealed class MessageTests
     [InlineData("PUBSUB NUMSUB wiki:news", "wiki:news :0")]
     [InlineData("PUBSUB NUMSUB shop:news", "-NOPERM")]
     [InlineData("PUBSUB CHANNELS", "-NOPERM")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_prefixes_of_a_caller_hold_for_channels(string command, string reply)
     {
         using Callers callers = new(("wiki", "read,write,delete", ["wiki:"]));
@@ -140,6 +143,7 @@ public sealed class MessageTests
     [InlineData("wiki", "Kg", "-NOPERM")]
     [InlineData("wiki", "", "-NOPERM")]
     [InlineData("admin", "", "+OK")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_a_caller_that_may_flush_can_turn_off_the_events_of_others(string caller, string letters, string reply)
     {
         using Callers callers = new(("wiki", "read,write,list", ["wiki:"]), ("admin", "flush", []));
@@ -156,6 +160,7 @@ public sealed class MessageTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_caller_hears_only_of_its_own_keys_and_of_none_without_the_right_to_list()
     {
         using Callers callers = new(("wiki", "read,list", ["wiki:"]), ("all", "read,write,delete", []));

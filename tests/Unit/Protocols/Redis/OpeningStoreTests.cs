@@ -55,6 +55,7 @@ public sealed class OpeningStoreTests : IAsyncDisposable
     [Theory]
     [InlineData("right", "+OK\r\n")]
     [InlineData("wrong", "-WRONGPASS ")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_new_connection_of_redis_py_8_gets_pushes_and_its_password_is_checked_later(string password, string reply)
     {
         const string Push = ">1\r\n$16\r\nholdfast-waiting\r\n";

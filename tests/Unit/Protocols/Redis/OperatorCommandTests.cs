@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>What an operator of Redis sends from habit either works, or names Holdfast's way.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class OperatorCommandTests
 {
     [Theory]

@@ -16,6 +16,7 @@ public sealed class OwnSecretTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_new_store_lists_its_keys_also_while_its_secret_moves_away()
     {
         await AskAsync(inPlaceOfRedis: true, keyFile: null, "SET", "session", "in");
@@ -57,6 +58,7 @@ public sealed class OwnSecretTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task With_a_password_a_copy_of_the_folder_lists_no_keys()
     {
         await AskAsync(inPlaceOfRedis: true, keyFile: null, "SET", "session", "in");
@@ -71,6 +73,7 @@ public sealed class OwnSecretTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_changed_password_logs_nobody_out_and_the_old_one_brings_the_names_back()
     {
         await AskWithPasswordAsync("first password", "MSET", "session", "in", "other", "in");

@@ -18,6 +18,7 @@ public sealed class PipelineTests
     [InlineData("GET a,GET b,GET a", "read a b")]
     [InlineData("GET a,SET b 1,GET c,SET d 1,GET e", "read a,read c,commit c b d,read e")]
     [InlineData("SET a 1,SET b 1,SELECT 1,SET c 1,SET d 1", "commit a b,commit c d")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Commands_that_arrive_together_share_their_calls_of_the_store(string commands, string calls)
     {
         await using var server = await StartAsync();
@@ -101,6 +102,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_behind_its_logout_in_one_pipeline_is_dropped()
     {
         await using var server = await StartAsync(options =>
@@ -134,6 +136,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_pipeline_that_keeps_losing_to_another_instance_goes_on_in_parts()
     {
         await using var server = await StartAsync();
@@ -180,6 +183,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_logout_is_not_undone_by_the_rest_of_a_batch_that_has_waited()
     {
         await using var server = await StartAsync(options => options.Redis.StorageWait = Eventually.Limit);
@@ -217,6 +221,7 @@ public sealed class PipelineTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_command_is_counted_as_what_it_did()
     {
         await using var server = await StartAsync();

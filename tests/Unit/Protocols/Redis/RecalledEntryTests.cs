@@ -34,6 +34,7 @@ public sealed class RecalledEntryTests
     [InlineData("SET k 1", "EXPIRE k 36000", "PERSIST k", ":1")]
     [InlineData("SADD k a", "SADD k b", "SREM k b", ":1")]
     [InlineData("SETRANGE k 8388607 x", "DEL k", "APPEND k x", ":1")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_reply_comes_from_an_outdated_copy(string copied, string since, string command, string reply)
     {
         await using var server = await EmbeddedServer.StartAsync(recorder: _recorder);

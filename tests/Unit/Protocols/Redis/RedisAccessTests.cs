@@ -66,6 +66,7 @@ public sealed class RedisAccessTests
     [InlineData("read", "GET k", "TTL k", "EXISTS k", "HMGET k data")]
     [InlineData("write", "SET k v", "SETEX k 5 v", "SETNX k v", "EXPIRE k 5", "SET k v NX", "HMSET k absexp -1 sldexp -1 data v")]
     [InlineData("delete", "DEL k", "UNLINK k", "EXPIRE k 0", "PEXPIRE k -1", "DEL k k2")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Each_command_needs_its_right_and_the_prefix_of_every_key(string right, params string[] commands)
     {
         string[] rights = ["read", "write", "delete"];

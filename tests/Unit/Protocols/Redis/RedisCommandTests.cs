@@ -122,6 +122,7 @@ public sealed class RedisCommandTests
     [InlineData("a\0")]
     [InlineData("\u00ff")]
     [InlineData("\u00c0\u0080")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task No_command_names_a_key_with_a_NUL_or_without_valid_UTF8(string key)
     {
         await using var server = await StartAsync();

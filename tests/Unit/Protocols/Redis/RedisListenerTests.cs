@@ -159,6 +159,7 @@ public sealed class RedisListenerTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_large_value_that_does_not_arrive_gives_its_memory_back()
     {
         FakeTimeProvider time = new();

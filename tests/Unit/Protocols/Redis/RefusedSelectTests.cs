@@ -46,6 +46,7 @@ public sealed class RefusedSelectTests
     [InlineData("SELECT 16", "RESET")]
     [InlineData("MULTI", "SELECT 16", "DISCARD")]
     [InlineData("EVAL redis.call([[SELECT]],16) 0")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_refusal_lasts_no_longer_than_the_selection_would(params string[] commands)
     {
         await using var server = await EmbeddedServer.StartAsync();

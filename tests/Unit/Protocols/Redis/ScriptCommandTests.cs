@@ -30,6 +30,7 @@ public sealed class ScriptCommandTests
     [InlineData("local t = {} t[1] = t return t", "nest too deeply")]
     [InlineData("redis.pcall('set', 'large', ('x'):rep(9e6))", "limits.max_value_bytes")]
     [InlineData("pcall(coroutine.create, type)", "cannot use coroutine.create")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_refusal_discards_all_writes_and_reaches_the_operator(string script, string cause)
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -66,6 +67,7 @@ public sealed class ScriptCommandTests
     [InlineData("select(2, next(getmetatable(''))).len = nil")]
     [InlineData("setmetatable({}, {__newindex = string}).len = 1")]
     [InlineData("loadstring('string = 1')()")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_script_cannot_change_what_others_see(string script)
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -101,6 +103,7 @@ public sealed class ScriptCommandTests
     [InlineData("EVAL_RO", "redis.call('expire', 'a', 5)")]
     [InlineData("EVAL_RO", "redis.call('flushdb')")]
     [InlineData("EVAL", "#!lua flags=no-writes\nredis.call('set', 'a', 1)")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_read_only_script_cannot_write(string command, string script)
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -114,6 +117,7 @@ public sealed class ScriptCommandTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Scripts_of_many_clients_lose_no_change()
     {
         await using var server = await EmbeddedServer.StartAsync();

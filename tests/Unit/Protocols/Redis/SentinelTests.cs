@@ -136,6 +136,7 @@ public sealed class SentinelTests
     [InlineData("CLIENT SETINFO LIB-NAME rueidis", "CLUSTER SLOTS", null)]
     [InlineData("CLIENT SETINFO LIB-NAME SE.Redis-DC", "CLUSTER SLOTS", null)]
     [InlineData("PING", "CLUSTER INFO", null)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task On_the_Redis_port_a_need_shows_in_the_status_and_a_probe_does_not(
         string first,
         string command,

@@ -35,6 +35,7 @@ public sealed class SeveralKeysTests
     [InlineData("GET k", true, false)]
     [InlineData("TTL k", true, true)]
     [InlineData("APPEND k x", true, true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_transaction_runs_again_only_if_what_it_saw_has_changed(string read, bool afterWrite, bool afterRenewal)
     {
         await using var server = await EmbeddedServer.StartAsync(recorder: _recorder);

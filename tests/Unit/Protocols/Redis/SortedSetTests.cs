@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>What the comparison with Redis cannot show of sorted sets: rights, HTTP and limits.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class SortedSetTests
 {
     [Fact]

@@ -315,6 +315,7 @@ public sealed class StorageWaitTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_redis_py_8_gets_pushes_while_it_waits_and_only_without_subscriptions()
     {
         await using var server = await StartAwayAsync();

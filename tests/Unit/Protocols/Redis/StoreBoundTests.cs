@@ -2,6 +2,7 @@ using Xunit;
 
 namespace Holdfast.Tests.Redis;
 
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class StoreBoundTests
 {
     private const long Bound = 64 << 20;

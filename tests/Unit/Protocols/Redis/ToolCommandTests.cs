@@ -31,6 +31,7 @@ public sealed class ToolCommandTests
     [InlineData("COMMAND GETKEYS PING a", "-ERR The command has no key arguments")]
     [InlineData("COMMAND GETKEYS GET a b", "-ERR Invalid number of arguments specified for command")]
     [InlineData("COMMAND DOCS get madeup", "*2 $3 get *4 $7 summary $33 See https://redis.io/commands/get $5 group $7 strings")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_command_for_tools_is_answered(string command, string reply)
     {
         await using var server = await RedisCommandTests.StartAsync();
@@ -164,6 +165,7 @@ public sealed class ToolCommandTests
     [Theory]
     [InlineData(null)]
     [InlineData("Ex")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Info_counts_each_expired_key_once_and_no_key_that_was_renewed_or_deleted(string? keyEvents)
     {
         FakeTimeProvider time = new(TimeProvider.System.GetUtcNow());
@@ -236,6 +238,7 @@ public sealed class ToolCommandTests
     [InlineData("SUBSCRIBE wiki:news", "-ERR Cassandra cannot serve SUBSCRIBE, because", 1)]
     [InlineData("XADD news * a b", "-ERR unknown command 'XADD'", 1)]
     [InlineData("GET shop:1", "-NOPERM", 1)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task What_libraries_probe_is_no_refusal_but_what_an_application_needs_is(
         string command,
         string reply,

@@ -3,6 +3,7 @@ using Xunit;
 namespace Holdfast.Tests.Redis;
 
 /// <summary>Rules of Redis's transactions that random commands seldom meet.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class TransactionEdgeTests
 {
     [Theory]

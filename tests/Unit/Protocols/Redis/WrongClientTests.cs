@@ -17,6 +17,7 @@ public sealed class WrongClientTests
     [InlineData("gets hunter2\r\n", "Memcached")]
     [InlineData("\u0080\0\0\u0007\0\0\0\0\0\0\0\u0007\0\0\0\0\0\0\0\0\0\0\0\0hunter2", "Memcached")]
     [InlineData("\u003A\u0001\0\0\u0001\0\0\0\0\0\0\0\u00D4\u0007\0\0", "MongoDB")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_log_and_the_status_name_the_protocol_on_the_Redis_port(string request, string store)
     {
         await using var server = await EmbeddedServer.StartAsync();
@@ -68,6 +69,7 @@ public sealed class WrongClientTests
     [InlineData(true, "KEYS sess:*", "DEGRADED")]
     [InlineData(true, "SCAN 0 MATCH * COUNT 500", "HEALTHY")]
     [InlineData(false, "SCAN 0 MATCH *mdl_sess_*", "HEALTHY")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task One_refused_search_for_keys_is_degraded_if_its_address_stores_keys(bool stores, string search, string state)
     {
         await using var server = await EmbeddedServer.StartAsync(options => options.ListingKeyFile = null);

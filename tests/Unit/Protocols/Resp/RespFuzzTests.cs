@@ -13,6 +13,7 @@ public sealed class RespFuzzTests
     private readonly Random _random = new(TestRun.Seed);
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Arrays_and_lines_give_their_words_back_wherever_they_are_split()
     {
         for (var round = 0; round < TestRun.Count(300, whenLong: 1_000, whenSoak: 20_000); round++)
@@ -28,6 +29,7 @@ public sealed class RespFuzzTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Damaged_commands_are_read_alike_at_once_and_byte_by_byte()
     {
         HashSet<string> seen = [];

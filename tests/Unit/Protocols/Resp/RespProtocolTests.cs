@@ -10,6 +10,7 @@ public sealed class RespProtocolTests
     private const int MaxArgumentBytes = 300;
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void Commands_are_read_alike_however_their_bytes_are_split()
     {
         Random random = new(TestRun.Seed);

@@ -53,6 +53,7 @@ public sealed class ScriptLimitTests : IScriptHost
     [InlineData("string.format(('%s'):rep(9), s, s, s, s, s, s, s, s, s)")]
     [InlineData("string.gsub('123456789', '.', {s, ['1'] = s, ['2'] = s, ['3'] = s, ['4'] = s, ['5'] = s, ['6'] = s})")]
     [InlineData("local t = {} for i = 1, 1e9 do t[i] = {1, 2, 3, 4, 5, 6, 7, 8} end")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_script_ends_at_the_limit_on_memory(string script) =>
         Assert.Equal(
             ScriptLimits.TooLarge().Message,

@@ -40,6 +40,7 @@ public sealed class AttributeQueryTests
         });
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_damaged_session_gets_an_answer_from_every_serializer()
     {
         Random random = new(1);

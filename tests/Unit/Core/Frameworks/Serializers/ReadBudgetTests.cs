@@ -67,6 +67,7 @@ public sealed class ReadBudgetTests
     [Theory]
     [InlineData("17", nameof(Fit.Yes))]
     [InlineData("18", nameof(Fit.No))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void The_fields_of_a_hash_share_one_budget_and_the_small_ones_are_still_read(string user, string answer)
     {
         var cart = Bytes($"[{Repeat("0,", 190_000)}0]");
@@ -127,6 +128,7 @@ public sealed class ReadBudgetTests
 
     [Theory]
     [MemberData(nameof(ShapeNames))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void A_hostile_value_costs_memory_in_proportion_to_its_size(string shape)
     {
         int[] counts = TestRun.IsLong ? [1, 30, 1_000, 20_000, 300_000] : [30, 5_000];
@@ -139,6 +141,7 @@ public sealed class ReadBudgetTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void No_mutation_of_a_value_throws_or_costs_more_than_its_size_allows()
     {
         Random random = new(TestRun.Seed);

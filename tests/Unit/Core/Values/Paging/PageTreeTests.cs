@@ -12,6 +12,7 @@ public sealed class PageTreeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task With_keys_it_is_a_sorted_list(int seed)
     {
         Random random = new(seed);
@@ -54,6 +55,7 @@ public sealed class PageTreeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_keys_it_is_a_list(int seed)
     {
         Random random = new(seed);
@@ -90,6 +92,7 @@ public sealed class PageTreeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Two_trees_are_a_sorted_set(int seed)
     {
         Random random = new(seed);

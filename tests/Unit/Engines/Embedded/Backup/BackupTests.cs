@@ -19,6 +19,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_restored_store_answers_identically_times_to_live_included()
     {
         Collected progress = new();
@@ -204,6 +205,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("data/backup-in-progress/copy")]
     [InlineData("link")]
     [InlineData("link/deep/copy")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_backup_into_the_data_folder_is_refused(string target)
     {
         await using EmbeddedSessionStore store = _folder.Open(_time);
@@ -269,6 +271,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Nobody_restores_into_a_folder_that_another_one_is_restoring_into_or_opens_it()
     {
         await using EmbeddedSessionStore store = _folder.Open(_time);

@@ -13,6 +13,7 @@ public sealed class ConditionalWriteTests
     private static readonly string[] Keys = ["a", "b", "c", "d", "e"];
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Requests_that_share_a_batch_take_effect_in_their_order()
     {
         using DataFolder folder = new();

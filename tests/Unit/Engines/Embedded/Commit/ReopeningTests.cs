@@ -23,6 +23,7 @@ public sealed class ReopeningTests : IDisposable
     [Theory]
     [InlineData(ChangeKind.Put)]
     [InlineData(ChangeKind.Delete)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_write_whose_sync_fails_is_never_shown_and_stays_in_doubt_until_it_is_void(ChangeKind kind)
     {
         await using (var store = Open(Durability.Sync))
@@ -87,6 +88,7 @@ public sealed class ReopeningTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_file_of_the_journal_that_cannot_be_read_any_more_is_replaced()
     {
         await using (var store = Open(Durability.Sync))

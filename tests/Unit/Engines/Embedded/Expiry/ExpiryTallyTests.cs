@@ -79,6 +79,7 @@ public sealed class ExpiryTallyTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_store_counts_each_key_once_while_counts_and_removals_run_together()
     {
         const int KeysPerRound = 5;

@@ -19,6 +19,7 @@ public sealed class ReclaimTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Expired_entries_are_removed_right_after_a_restart_and_older_versions_stay_gone()
     {
         await using (EmbeddedSessionStore store = _folder.Open(_time))
@@ -42,6 +43,7 @@ public sealed class ReclaimTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Deletes_that_only_the_journal_has_free_their_space_and_hold_after_a_restart()
     {
         await FillAsync(ttlSeconds: 0);
@@ -110,6 +112,7 @@ public sealed class ReclaimTests : IDisposable
     [Theory]
     [InlineData(null)]
     [InlineData("damaged")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_a_record_of_the_time_entries_are_removed_after_ten_minutes(string? record)
     {
         await FillAsync(ttlSeconds: 60);

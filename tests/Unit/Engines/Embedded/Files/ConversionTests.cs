@@ -37,6 +37,7 @@ public sealed class ConversionTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_kill_at_any_step_loses_nothing()
     {
         await RestoreAsync();
@@ -58,6 +59,7 @@ public sealed class ConversionTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_kill_before_the_old_files_are_deleted_leaves_none_of_them()
     {
         await RestoreAsync();

@@ -14,6 +14,7 @@ public sealed class FailedStartTests : IDisposable
     [Theory]
     [InlineData("FORMAT.tmp", true)]
     [InlineData("CREATING", false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_start_that_fails_after_the_database_was_opened_closes_it(string blocked, bool isNew)
     {
         if (isNew)

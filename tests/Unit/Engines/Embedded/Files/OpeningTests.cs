@@ -136,6 +136,7 @@ public sealed class OpeningTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flipped_bit_in_the_manifest_is_refused_wherever_it_is()
     {
         await using (EmbeddedSessionStore store = _folder.Open())

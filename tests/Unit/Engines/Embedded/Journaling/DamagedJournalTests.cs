@@ -15,6 +15,7 @@ public sealed class DamagedJournalTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flipped_bit_is_refused_in_every_write_even_in_the_last(bool isSealed)
     {
         var log = await FillAsync(isSealed);
@@ -122,6 +123,7 @@ public sealed class DamagedJournalTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_manifest_that_has_lost_the_merge_of_a_start_is_refused_and_stays_as_it_is(bool endsInZeros)
     {
         await FillAsync();

@@ -6,6 +6,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Engines.Embedded.Tests.Journaling;
 
 /// <summary>An entry can be in two generations of the journal and in RocksDB. Readers see one store.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LayeredReadTests : IDisposable
 {
     private static readonly int[] s_databases = [0, 1, 15, 16, 1023];

@@ -61,6 +61,7 @@ public sealed class SealedJournalTests : IDisposable
 
     /// <summary>Version 0.4.0 leaves a seal in place, and so does rsync without <c>--delete</c>.</summary>
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_seal_of_an_earlier_stop_hides_no_later_write()
     {
         await _folder.Open().DisposeAsync();
@@ -92,6 +93,7 @@ public sealed class SealedJournalTests : IDisposable
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(false, true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Damage_in_unused_space_is_logged_and_costs_nothing(bool isSealed, bool isFileUsedAgain)
     {
         await LogInAndOutAsync(isFileUsedAgain);

@@ -19,6 +19,7 @@ public sealed class TornJournalTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_commit_that_lacks_any_of_its_sectors_is_dropped_whole_and_logged(bool isFileUsedAgain)
     {
         await using var store = _folder.Open();
@@ -55,6 +56,7 @@ public sealed class TornJournalTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_file_that_ends_within_its_last_commit_loses_that_one_alone()
     {
         await using (var store = _folder.Open())

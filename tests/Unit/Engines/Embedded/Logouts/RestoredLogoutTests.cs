@@ -75,6 +75,7 @@ public sealed class RestoredLogoutTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_the_old_folder_the_operator_must_choose_and_the_copied_logouts_hold(bool endsSessions)
     {
         await using (var store = _folder.Open(_time))
@@ -99,6 +100,7 @@ public sealed class RestoredLogoutTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_flush_holds_unless_the_operator_undoes_it_and_then_the_logouts_still_hold(bool undoes)
     {
         await using (var store = _folder.Open(_time))

@@ -23,6 +23,7 @@ public sealed class RenewalNoteTests : IDisposable
     [InlineData(0, 0, 0)]
     [InlineData(5, 20_000, 0)]
     [InlineData(50, 70, 1_000)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_a_kill_and_any_further_start_a_session_ends_on_time(int renewals, int pauseMs, int mostLateMs)
     {
         await using var store = await OpenWithRenewedSessionAsync();
@@ -40,6 +41,7 @@ public sealed class RenewalNoteTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_session_that_is_renewed_after_the_kill_gets_its_new_expiry()
     {
         await using var store = await OpenWithRenewedSessionAsync();

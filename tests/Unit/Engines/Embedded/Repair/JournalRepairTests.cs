@@ -27,6 +27,7 @@ public sealed class JournalRepairTests : IDisposable
     [InlineData(4, 2, true, true)]
     [InlineData(9, 0, false, false)]
     [InlineData(9, 2, true, true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_damaged_sector_costs_only_its_write(int write, int sector, bool withZeros, bool isSealed)
     {
         Spoil(await FillAsync(), ((write + 1) * Page) + (sector * Sector), Sector, withZeros);
@@ -112,6 +113,7 @@ public sealed class JournalRepairTests : IDisposable
     [InlineData("end", 7)]
     [InlineData("newest file", 0)]
     [InlineData("folder", 0)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_lost_part_is_reported_as_a_loss_only_if_it_had_writes(string part, int saved)
     {
         var log = await FillAsync();
@@ -156,6 +158,7 @@ public sealed class JournalRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_an_interruption_at_any_rename_no_start_succeeds_before_a_second_repair()
     {
         Spoil(await FillAsync(), Page);

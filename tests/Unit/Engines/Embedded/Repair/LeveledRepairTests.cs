@@ -5,6 +5,7 @@ using static Holdfast.Storage.Contract.EntryCalls;
 namespace Holdfast.Engines.Embedded.Tests.Repair;
 
 /// <summary>Random writes, deletes and flushes, in tiny files on several levels. Compactions then split the flushes among files.</summary>
+[Trait(TestRun.Trait, TestRun.Ci)]
 public sealed class LeveledRepairTests
 {
     private const int KeysPerDatabase = 500;

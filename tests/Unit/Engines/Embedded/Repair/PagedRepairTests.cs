@@ -24,6 +24,7 @@ public sealed class PagedRepairTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Only_a_repair_lets_a_collection_go_on_without_a_lost_page()
     {
         await AskAsync([.. Add(0, Count), "PEXPIREAT set 9000000000000"]);
@@ -42,6 +43,7 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_lost_branch_costs_only_a_list_its_items()
     {
         await AskAsync(Add(0, Count));
@@ -56,6 +58,7 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task An_outdated_root_finds_the_newer_leaves_and_undoes_no_removal()
     {
         await AskAsync(Add(0, Count));
@@ -71,6 +74,7 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Any_mix_of_lost_and_outdated_entries_leaves_usable_collections()
     {
         for (var round = 0; round < TestRun.Count(2, whenLong: 5, whenSoak: 100); round++)
@@ -89,6 +93,7 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Damaged_sectors_of_the_journal_leave_usable_collections()
     {
         await AskAsync([.. Add(0, Count), .. Enumerable.Range(Count, 20).SelectMany(number => Add(number, 1))]);
@@ -108,6 +113,7 @@ public sealed class PagedRepairTests : IDisposable
     [InlineData(true, true, true)]
     [InlineData(true, false, false)]
     [InlineData(false, true, false)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_a_partly_lost_rename_only_the_new_name_has_the_pages(bool losesDelete, bool losesOwner, bool isMerged)
     {
         var (from, to) = (EntryCalls.Key("old"), EntryCalls.Key("new", 3));
@@ -137,6 +143,7 @@ public sealed class PagedRepairTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Pages_alone_and_roots_alone_are_removed(bool keepsRoots)
     {
         await AskAsync(Add(0, Count));
@@ -153,6 +160,7 @@ public sealed class PagedRepairTests : IDisposable
     [Theory]
     [InlineData("one", "other")]
     [InlineData("other", "one")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Without_sequence_numbers_the_owner_decides_between_two_names(string owner, string former)
     {
         await using (var store = _folder.Open())
@@ -190,6 +198,7 @@ public sealed class PagedRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_rebuild_does_not_begin_without_room()
     {
         await AskAsync(Add(0, Count)[1]);

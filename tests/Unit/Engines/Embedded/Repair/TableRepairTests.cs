@@ -27,6 +27,7 @@ public sealed class TableRepairTests : IDisposable
     [InlineData(0, 1, 1)]
     [InlineData(20_000, 1, 1)]
     [InlineData(20_480, 4_096, 3)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_damaged_block_costs_only_its_entries(int at, int bytes, int blocks)
     {
         await FillAsync();
@@ -50,6 +51,7 @@ public sealed class TableRepairTests : IDisposable
     [InlineData("no CURRENT")]
     [InlineData("FORMAT")]
     [InlineData("no FORMAT")]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Damaged_metadata_costs_no_session_and_no_logout(string part)
     {
         await FillAsync();
@@ -88,6 +90,7 @@ public sealed class TableRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task The_journal_replaces_the_logouts_of_the_newest_table()
     {
         await FillAsync();
@@ -108,6 +111,7 @@ public sealed class TableRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_compactions_the_files_alone_give_the_last_value_of_each_key()
     {
         Random random = new(TestRun.Seed);
@@ -162,6 +166,7 @@ public sealed class TableRepairTests : IDisposable
     [InlineData(3)]
     [InlineData(5)]
     [InlineData(7)]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public void The_files_of_each_release_can_be_read(int format)
     {
         var source = RepositoryRoot.Combine("tests", "EndToEnd", "Released", "Stores", $"format-{format}-data");
@@ -178,6 +183,7 @@ public sealed class TableRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task After_any_damage_every_read_works_and_each_loss_was_announced()
     {
         await FillAsync();

@@ -10,6 +10,7 @@ public sealed class ProtocolVersionTests
     private const byte FlagUseBeta = 0x10;
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_cluster_of_v5_is_spoken_to_in_v5()
     {
         await using ScriptedCluster cluster = new("10.0.0.1", "10.0.0.2");

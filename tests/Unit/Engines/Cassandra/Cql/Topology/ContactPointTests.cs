@@ -28,6 +28,7 @@ public sealed class ContactPointTests
     }
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task A_host_that_is_down_is_not_replaced_by_the_one_behind_the_contact_point()
     {
         await using ScriptedCluster cluster = new(s_service, "10.0.0.1", "10.0.0.2", "10.0.0.3");

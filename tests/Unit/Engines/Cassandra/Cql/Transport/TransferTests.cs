@@ -11,6 +11,7 @@ public sealed class TransferTests
     private readonly RecordingHandler _handler = new();
 
     [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
     public async Task Large_transfers_pass_both_ways_at_once_while_either_side_is_slow()
     {
         const int length = 24 * 1024 * 1024;
