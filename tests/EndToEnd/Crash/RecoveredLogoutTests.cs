@@ -87,6 +87,26 @@ public sealed class RecoveredLogoutTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_from_before_the_upgrade_undoes_no_flush_that_came_after_it()
+    {
+        var (backup, old) = (Released.StoreFiles.PathOf("backup-of-0.7.0"), _folder.Combine("old"));
+        await RunAsync(0, "restore", backup, "--keep-sessions");
+        await using (var upgraded = await StartAsync(("HOLDFAST__REDIS__ALLOW_FLUSH", "true")))
+        {
+            Assert.NotEqual(0, await upgraded.Redis!.AskNumberAsync("DBSIZE"));
+            await upgraded.Redis!.AskAsync("FLUSHDB");
+            await KillAsync(upgraded);
+        }
+
+        Directory.Move(Data, old);
+        Assert.DoesNotContain("name it with --old-data", await RunAsync(1, "restore", backup, "--old-data", old));
+        await RunAsync(0, "restore", backup, "--old-data", old, "--keep-sessions");
+
+        await using var restored = await StartAsync();
+        Assert.Equal(0, await restored.Redis!.AskNumberAsync("DBSIZE"));
+    }
+
+    [Fact]
     public async Task A_repair_after_a_flipped_bit_undoes_no_logout()
     {
         await using (var holdfast = await StartAsync())

@@ -17,7 +17,13 @@ internal sealed record LogoutsSinceBackup(ListFiles? Longest, List<ListedLogout>
     {
         if (ListPosition.Read(backup) is not { } start)
         {
-            return new(null, [], "the backup is from Holdfast 0.7 or earlier, which kept no list of logouts");
+            // The list began with the upgrade, so all of it is later than the backup. Only the operator knows whose list it is.
+            ListFiles? later = oldData is null ? null : ListFiles.Of(oldData);
+            return new(
+                later,
+                Distinct(later?.Read(from: 0) ?? []),
+                "the backup is from Holdfast 0.7 or earlier, which kept no list of logouts"
+            );
         }
 
         string?[] folders =
@@ -41,13 +47,15 @@ internal sealed record LogoutsSinceBackup(ListFiles? Longest, List<ListedLogout>
         }
 
         List<List<ListedLogout>> records = copies.ConvertAll(copy => copy.Read(start.Position).ToList());
-        var distinct = records.SelectMany(list => list).Where(logout => logout.Kind is ListedKind.Delete or ListedKind.Flush);
-        return new(
-            longest,
-            [.. distinct.DistinctBy(logout => (logout.Kind, Convert.ToHexString(logout.Key.Span)))],
-            FindDoubt(longest, start.Position, records[0])
-        );
+        return new(longest, Distinct(records.SelectMany(list => list)), FindDoubt(longest, start.Position, records[0]));
     }
+
+    private static List<ListedLogout> Distinct(IEnumerable<ListedLogout> records) =>
+        [
+            .. records
+                .Where(logout => logout.Kind is ListedKind.Delete or ListedKind.Flush)
+                .DistinctBy(logout => (logout.Kind, Convert.ToHexString(logout.Key.Span))),
+        ];
 
     private static string? FindDoubt(ListFiles list, long from, List<ListedLogout> records)
     {

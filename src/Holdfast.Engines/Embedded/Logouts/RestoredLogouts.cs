@@ -34,7 +34,11 @@ internal sealed record RestoredLogouts(
             ? since
             : throw new IOException(
                 $"nothing was restored, because that could undo logouts: {since.Doubt}. "
-                    + "If you still have the old data folder, name it with --old-data. Otherwise choose: "
+                    + (
+                        OldData is null
+                            ? "If you still have the old data folder, name it with --old-data. Otherwise choose: "
+                            : "Choose: "
+                    )
                     + RecoveryText.Choices
             );
     }
