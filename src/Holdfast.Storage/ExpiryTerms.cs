@@ -29,6 +29,9 @@ public readonly record struct ExpiryTerms
     /// <summary>True for a plain renewal or save, whose key may expire late by <c>sessions.renewal_slack</c>.</summary>
     public bool MayBeLate { get; init; }
 
+    /// <summary>True while an instance of 0.7 shares the storage. It sees the slack only of an entry that is not marked as a session.</summary>
+    public bool HasOlderPeer { get; init; }
+
     /// <summary>Null unless the key has taken over the expiry of another key, and that expiry may include slack.</summary>
     public CopiedExpiry? Copied { get; init; }
 }

@@ -189,6 +189,7 @@ public sealed class SlackKeeper(
             EndsAtMs = change.EndsAtMs + grantMs,
             Slack = state,
             GrantedTtlSeconds = ttlSeconds,
+            IsSession = change.IsSession && (state == SlackState.None || !terms.HasOlderPeer),
 
             // An expiry that may include slack already gets no more with a new value, or slack would add up over crashes.
             Leeway = (state, change.Leeway) switch

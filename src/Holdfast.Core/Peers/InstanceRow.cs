@@ -22,6 +22,9 @@ public sealed record InstanceRow(
     /// <summary>The final tombstones of sessions whose id the next login uses again.</summary>
     public const string ReusedIdsFormat = "reused ids";
 
+    /// <summary>The stamps that mark an entry as a session. They also have its state of slack.</summary>
+    public const string SessionStampsFormat = "session stamps";
+
     public const string SecretSetting = "listing.key_file";
     public const string PreviousSecretSetting = "listing.previous_key_file";
 
@@ -30,7 +33,7 @@ public sealed record InstanceRow(
 
     /// <summary>The <see cref="Formats"/> of this release. Add each new kind of entry, and write it only when all peers list it.</summary>
     /// <remarks>Version 0.7 writes pages and trusts the history only if all its peers list those two.</remarks>
-    public static IReadOnlyList<string> OwnFormats { get; } = ["pages", "history", ReusedIdsFormat];
+    public static IReadOnlyList<string> OwnFormats { get; } = ["pages", "history", ReusedIdsFormat, SessionStampsFormat];
 
     /// <summary>The kinds of entries that the instance reads and maintains.</summary>
     /// <remarks>Optional, because the row of an instance that is too old must still be read and reported.</remarks>

@@ -34,8 +34,18 @@ public sealed class Roster(InstanceRow? own)
     public IEnumerable<Peer> Current => _peers.Where(peer => !peer.IsRetired);
 
     /// <summary>Whether a peer that may still run lacks one of the <see cref="InstanceRow.OwnFormats"/>.</summary>
-    public bool HasPeerWithout(string format) =>
-        Current.Any(peer => peer.State != PeerState.Gone && peer.Row.Formats?.Contains(format) is not true);
+    public bool HasPeerWithout(string format)
+    {
+        foreach (var peer in _peers)
+        {
+            if (peer is { IsRetired: false, State: not PeerState.Gone } && peer.Row.Formats?.Contains(format) is not true)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>This instance first, and then the <see cref="Current"/> peers. None for a storage that only one instance can open.</summary>
     public IReadOnlyList<(string Id, string Name)> ReadNames() =>

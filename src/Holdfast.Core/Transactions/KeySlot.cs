@@ -312,13 +312,12 @@ public sealed class KeySlot
     public void LeaveNoTombstone() => Order = Order with { Leaves = null };
 
     /// <param name="hasConditions">Without them, the store could only repeat the read that the transaction has just made.</param>
-    /// <param name="nowMs">The time of the transaction.</param>
-    /// <param name="areReadsCurrent">True if all reads of the transaction came from the storage, and are from one moment.</param>
-    public Change ToChange(bool hasConditions, long nowMs, bool areReadsCurrent)
+    public Change ToChange(bool hasConditions, Transaction transaction)
     {
         var isPrecaution = Change == ChangeKind.Check && StaysMissing;
         var kind = DroppedBy is null ? Change : ChangeKind.Check; // of a dropped write, only the condition remains
-        var ttlMs = ExpiresAtMs - nowMs;
+        var ttlMs = ExpiresAtMs - transaction.NowMs;
+        var areReadsCurrent = transaction is { HasUncheckedReads: false, Moments: <= 1 };
         var edited = kind == ChangeKind.Put ? Value?.Edited : null;
         return new(isPrecaution ? ChangeKind.Delete : kind, Key, hasConditions ? Condition : Condition.Always)
         {
@@ -335,6 +334,7 @@ public sealed class KeySlot
             {
                 NamedTtlSeconds =
                     HasNamedTtl && ttlMs % 1000 == 0 && ttlMs / 1000 is > 0 and <= int.MaxValue ? (int)(ttlMs / 1000) : 0,
+                HasOlderPeer = Session is not null && transaction.Tombstones.HasPeerWithoutSessionStamps,
                 MayBeLate = Terms.MayBeLate && ExpiresAtMs > 0 && IsPlainWrite,
                 Sight =
                     !IsRead ? KeySight.Unread

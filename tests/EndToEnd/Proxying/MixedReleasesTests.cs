@@ -120,6 +120,34 @@ public sealed class MixedReleasesTests(SharedPostgres postgres) : IClassFixture<
         }
     }
 
+    [Fact]
+    public async Task The_slack_of_a_session_does_not_add_up_between_the_releases()
+    {
+        const string Key = "sess:Wk3vQ8mT1xWc7LpR5nYd0HsB9gJa2EuF";
+        const string Session = """{"cookie":{"originalMaxAge":3600000},"user":"ada"}""";
+        var slack = ("HOLDFAST__SESSIONS__RENEWAL_SLACK", "30m");
+        using TemporaryFolder folder = new();
+        var (url, _) = await postgres.NewSchemaAsync();
+        await using var old = StartReleased(ReleasedProgram.Find(), url, folder, slack);
+        await old.ServingAsync();
+        await using var current = await HoldfastProcess.StartOnPostgresAsync(url, HoldfastProcess.LongPostgresTimeout, slack);
+        using HttpClient http = new();
+        await Eventually.TrueAsync(
+            async () =>
+                (await http.GetStringAsync(new Uri(current.Admin, "admin/status"))).Contains("\"0.7.0", StringComparison.Ordinal),
+            "the old instance among the peers"
+        );
+
+        await current.Redis!.AskAsync($"SET {Key} {Session} EX 1800", $"EXPIRE {Key} 1800");
+        foreach (var instance in Enumerable.Repeat(new[] { old.Redis!, current.Redis! }, 4).SelectMany(pair => pair))
+        {
+            var ttl = await instance.AskNumberAsync($"TTL {Key}");
+            await instance.AskAsync($"EXPIRE {Key} {ttl}", $"EXPIRE {Key} {ttl}");
+        }
+
+        Assert.InRange(await current.Redis!.AskNumberAsync($"TTL {Key}"), 1, 1980 + 16); // each TTL is rounded up
+    }
+
     private static Testing.HoldfastProcess StartReleased(
         string program,
         string url,

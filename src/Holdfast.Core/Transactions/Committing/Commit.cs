@@ -136,8 +136,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
     protected Change[] BuildChanges(int spare = 0)
     {
         var changes = new Change[Flushed.Length + Slots.Length + spare];
-        var (count, transaction) = (0, request.Transaction);
-        var areReadsCurrent = transaction is { HasUncheckedReads: false, Moments: <= 1 };
+        var count = 0;
         foreach (var database in Flushed)
         {
             changes[count++] = new Change(ChangeKind.Flush, Databases.KeyOf(database, default));
@@ -147,7 +146,7 @@ public abstract class Commit(Request request, in CommitPlan plan)
         {
             Invariant.Check(slot.Change != ChangeKind.Renew || slot.Basis is not null);
             Invariant.Check(slot.Change != ChangeKind.Delete || slot.DroppedBy is null); // only a write is ever dropped
-            changes[count++] = slot.ToChange(Store.Supports(slot.Key, Need.Conditions), transaction.NowMs, areReadsCurrent);
+            changes[count++] = slot.ToChange(Store.Supports(slot.Key, Need.Conditions), request.Transaction);
             if (slot.Change == ChangeKind.Put && Store.State.IsShortOfSpace() && IsNeededByUser(slot))
             {
                 changes[count - 1] = changes[count - 1] with { IsNeededByUser = true };

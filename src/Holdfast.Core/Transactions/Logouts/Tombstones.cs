@@ -83,6 +83,9 @@ public sealed class Tombstones
 
     public ReusedIds Reuse { get; } = new();
 
+    /// <summary>Whether an instance shares the storage that cannot read the stamp of a session.</summary>
+    public bool HasPeerWithoutSessionStamps => _roster.HasPeerWithout(InstanceRow.SessionStampsFormat);
+
     /// <inheritdoc cref="FinalLogouts.AreAtomic"/>
     public bool AreAtomic => Final.AreAtomic;
 

@@ -49,9 +49,7 @@ internal sealed class RemoteReads(Transaction transaction) : ILazyReads
             return await transaction.CheckReadsAsync();
         }
 
-        var checks = Array.ConvertAll(transaction.UsedSlots(), slot =>
-            slot.ToChange(hasConditions: true, transaction.NowMs, areReadsCurrent: false)
-        );
+        var checks = Array.ConvertAll(transaction.UsedSlots(), slot => slot.ToChange(hasConditions: true, transaction));
         var result = await transaction.Calls.CommitOwnAsync(checks);
         return result.Status == StoreStatus.Ok ? Attempt.Done.Instance
             : result.IsConflict() ? transaction.Conflict()
