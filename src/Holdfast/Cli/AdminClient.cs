@@ -180,7 +180,7 @@ internal static class AdminClient
         if (response.Content.Headers.ContentType?.MediaType != "application/problem+json")
         {
             return new(
-                $"{admin} answered {(int)response.StatusCode}: this is not a Holdfast's admin listener. For a proxy, run 'holdfast status --proxy'."
+                $"{admin} answered {(int)response.StatusCode}: this is not a Holdfast's admin listener, or its release lacks this command. For a proxy, run 'holdfast status --proxy'."
             );
         }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 
 namespace Holdfast.Cli;
 
@@ -60,6 +61,17 @@ internal static class Symbols
 
     public static Argument<string> Required(string name, string description) => new(name) { Description = description };
 
-    public static Argument<string?> Optional(string name, string description) =>
-        new(name) { Description = description, Arity = ArgumentArity.ZeroOrOne };
+    /// <summary>The parser would take an unknown option of the form <c>--name=value</c> for this argument, so it refuses that form.</summary>
+    public static Argument<string?> Optional(string name, string description)
+    {
+        Argument<string?> argument = new(name) { Description = description, Arity = ArgumentArity.ZeroOrOne };
+        argument.Validators.Add(result =>
+        {
+            if (result.Tokens is [var token] && Regex.Match(token.Value, "^--[a-z][a-z-]*(?==)") is { Success: true } option)
+            {
+                result.AddError($"Unrecognized option '{option.Value}'.");
+            }
+        });
+        return argument;
+    }
 }

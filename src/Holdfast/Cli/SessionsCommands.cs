@@ -90,8 +90,9 @@ internal static class SessionsCommands
     public static string? FindUsage(string command) =>
         command switch
         {
-            "why" => "sessions why takes one key or cookie, in quotes or on standard input, and a number after --database. "
-                + "See 'holdfast sessions why --help'.",
+            "why" =>
+                "sessions why takes one key or cookie, in quotes or on standard input, a text after --key-prefix, and a number after --database. "
+                    + "See 'holdfast sessions why --help'.",
             "end" =>
                 "sessions end takes one key or cookie, or a text after --attribute, --user, --starting-with or --containing, "
                     + "each in quotes. See 'holdfast sessions end --help'.",

@@ -108,7 +108,10 @@ public sealed class Destination(IReadOnlyList<HostAddress> hosts, NpgsqlConnecti
         catch (ArgumentException)
         {
             // Npgsql's message can quote the text.
-            throw new FormatException("it is neither a URL that starts with postgres:// nor a valid connection string of Npgsql");
+            throw new FormatException(
+                "it is neither a URL that starts with postgres:// nor a valid connection string of Npgsql. "
+                    + "Npgsql 11 no longer has the keywords Multiplexing and Write Coalescing Buffer Threshold Bytes"
+            );
         }
     }
 }
