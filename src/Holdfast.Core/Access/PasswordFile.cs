@@ -26,12 +26,11 @@ public static class PasswordFile
     /// <summary>Returns null if the text is valid.</summary>
     /// <param name="check">Returns the error of one password, or null.</param>
     public static string? FindError(string text, Func<string, string?> check) =>
-        text.AsSpan().Count('\n') >= MaxLines
-            ? $"expected at most {MaxLines} lines, with one password on each"
-            : LinesOf(text) is [] ? "expected a password, but the file is empty or has only comments"
-            : LinesOf(text)
-                .Select(line => check(line.Text) is { } error ? $"{error} (line {line.Number})" : null)
-                .FirstOrDefault(error => error is not null);
+        text.AsSpan().Count('\n') >= MaxLines ? $"expected at most {MaxLines} lines, with one password on each"
+        : LinesOf(text) is [] ? "expected a password, but the file is empty or has only comments"
+        : LinesOf(text)
+            .Select(line => check(line.Text) is { } error ? $"{error} (line {line.Number})" : null)
+            .FirstOrDefault(error => error is not null);
 
     /// <summary>Valid lines that may not mean what their writer expects.</summary>
     public static IEnumerable<string> FindWarnings(string text)

@@ -60,11 +60,7 @@ internal sealed record Intake(Func<SessionKey, Need, Limitation?> WhyUnsupported
 
     /// <summary>The same for a running instance.</summary>
     /// <param name="store">As clients see it.</param>
-    public Intake Into(IEntryStore store) =>
-        this with
-        {
-            WhyNoNewPages = () => PagePolicy.WhyNoNewPagesIn(store, Redis),
-        };
+    public Intake Into(IEntryStore store) => this with { WhyNoNewPages = () => PagePolicy.WhyNoNewPagesIn(store, Redis) };
 
     /// <summary>Larger collections are forwarded item by item, and copied in parts. An entry of .NET's cache never is.</summary>
     public WholeLimit Whole =>

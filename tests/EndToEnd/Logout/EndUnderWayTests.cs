@@ -49,7 +49,10 @@ public sealed class EndUnderWayTests(SharedPostgres postgres) : IClassFixture<Sh
         await SendToBothAsync(key => $"SET {key} {new string('v', 100)} EX 3600");
         await BrowseAsync(TimeSpan.FromMinutes(2));
 
-        Assert.Contains("ended 100 sessions", (await ended.RunAsync("sessions", "end", "--starting-with", "sess:", "--yes")).Output);
+        Assert.Contains(
+            "ended 100 sessions",
+            (await ended.RunAsync("sessions", "end", "--starting-with", "sess:", "--yes")).Output
+        );
         await second.AskAsync(["DEL", .. keys]);
 
         await Eventually.TrueAsync(
