@@ -44,6 +44,7 @@ public sealed class FormatFile(string folder)
             !line.StartsWith(Prefix, StringComparison.Ordinal)
             || !int.TryParse(line.AsSpan(Prefix.Length), out int version)
             || version < 1
+            || (version > Newest && !text.EndsWith('\n')) // damage has turned the line end into a digit
         )
         {
             return null;

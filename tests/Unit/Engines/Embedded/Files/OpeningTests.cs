@@ -118,6 +118,7 @@ public sealed class OpeningTests : IDisposable
     [InlineData("")]
     [InlineData("something else\n")]
     [InlineData("holdfast embedded store, format -1\n")]
+    [InlineData("holdfast embedded store, format 94")]
     public async Task A_format_file_that_is_not_ours_is_refused(string text)
     {
         await Fill(1);
