@@ -13,12 +13,13 @@ internal static class CoordinatorEndpoints
 
     public static IEnumerable<AdminEndpoint> Create(IEngine engine)
     {
-        var missing = $"{char.ToUpperInvariant(engine.Name[0])}{engine.Name[1..]} has no coordinators. Check storage.engine.";
+        var name = $"{char.ToUpperInvariant(engine.Name[0])}{engine.Name[1..]}";
+        var missing = $"{name} has no coordinators. Check storage.engine.";
         var stop = engine.Capabilities.HostStops is { } stops
             ? AdminApi.OkToStop.Serve(
                 (request, token) => DecideAsync(request.Withdraw ? stops.WithdrawAsync : stops.ClearAsync, request.Host, token)
             )
-            : AdminApi.OkToStop.NotImplemented(missing);
+            : AdminApi.OkToStop.NotImplemented($"{name} has no hosts to stop. This command is for PostgreSQL and Cassandra.");
         if (engine.Capabilities.Coordinators is not { } coordinators)
         {
             AdminCall[] calls = [AdminApi.Coordinators, AdminApi.Drain, AdminApi.Undrain, AdminApi.SetHealthMode];

@@ -18,13 +18,9 @@ internal sealed class InstanceGuard(Uri address, int listenPort, string? dataFol
     /// <summary>The data folder without links, percent-encoded.</summary>
     public const string DataHeader = "Holdfast-Instance-Data";
 
-    /// <summary>The same endpoint behind this check.</summary>
-    public AdminEndpoint Protect(AdminEndpoint endpoint) =>
-        endpoint with
-        {
-            HandleAsync = context =>
-                IsMeant(context.Request.Headers) ? endpoint.HandleAsync(context) : Misdirected.SendAsync(context),
-        };
+    /// <summary>The same handler behind this check.</summary>
+    public RequestDelegate Protect(RequestDelegate handle) =>
+        context => IsMeant(context.Request.Headers) ? handle(context) : Misdirected.SendAsync(context);
 
     private bool IsMeant(IHeaderDictionary headers)
     {

@@ -187,7 +187,10 @@ internal static class AdminClient
         var detail = (await ReadAsync<AdminProblem>(response.Content, cancellation)).Detail;
         return response.StatusCode == HttpStatusCode.MisdirectedRequest
             ? NotFound(admin, $"the {(admin.Port is null ? "socket" : "admin port")} {detail}")
-            : new($"the server refused ({(int)response.StatusCode}): {detail}");
+            : new($"the server refused ({(int)response.StatusCode}): {detail}")
+            {
+                IsUnsupported = response.StatusCode == HttpStatusCode.NotImplemented,
+            };
     }
 }
 
@@ -197,4 +200,7 @@ internal sealed class AdminRequestException(string message, Exception? inner = n
 {
     /// <summary>True if the same request may succeed later, because the server is down or starting.</summary>
     public bool MayPass { get; init; }
+
+    /// <summary>True if the server's kind of storage lacks this tool.</summary>
+    public bool IsUnsupported { get; init; }
 }

@@ -106,6 +106,7 @@ internal static class BackupCommands
     private static async Task BackUpAsync(CommandRun run)
     {
         run.IfInterrupted("cancelled; the server removes what it has copied.");
+        run.IfRefused(refusal => refusal.IsUnsupported, ExitCode.BadConfiguration);
         var move = (await run.AskAsync(AdminApi.Status)).Move;
         if (move is { IsForwarding: true, Target: { } target })
         {

@@ -11,6 +11,7 @@ internal sealed class CommandRun(Terminal terminal, ParseResult parsed, Cancella
 {
     private AdminListener? _server;
     private CommandFailedException? _interruption;
+    private (Func<AdminRequestException, bool> Applies, int ExitCode)? _refusal;
 
     public Terminal Terminal => terminal;
 
@@ -32,6 +33,10 @@ internal sealed class CommandRun(Terminal terminal, ParseResult parsed, Cancella
             await method(this);
             return ExitCode;
         }
+        catch (AdminRequestException refusal) when (_refusal is var (applies, exitCode) && applies(refusal))
+        {
+            return terminal.Fail(refusal.Message, exitCode);
+        }
         catch (CommandFailedException failure)
         {
             return Fail(failure);
@@ -51,6 +56,9 @@ internal sealed class CommandRun(Terminal terminal, ParseResult parsed, Cancella
 
     /// <summary>Says how the command ends if the operator presses Ctrl+C from now on.</summary>
     public void IfInterrupted(string message, int exitCode = Cli.ExitCode.Failure) => _interruption = new(message, exitCode);
+
+    /// <summary>Says with which code the command ends if a question to the server fails in this way from now on.</summary>
+    public void IfRefused(Func<AdminRequestException, bool> applies, int exitCode) => _refusal = (applies, exitCode);
 
     /// <summary>Loads the configuration that the command line names, and prints its warnings. Its errors end the command.</summary>
     /// <param name="needsSecrets">False for a command that also works outside the systemd unit, where its credentials are missing.</param>

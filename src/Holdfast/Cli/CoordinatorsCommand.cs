@@ -26,6 +26,19 @@ internal static class CoordinatorsCommand
     private static readonly Argument<HealthMode> s_mode = new("MODE")
     {
         Description = "act: avoids a failing Cassandra node while others work. observe: only reports it.",
+        CustomParser = result =>
+        {
+            var modes = Enum.GetValues<HealthMode>();
+            var index = Array.FindIndex(modes, mode =>
+                $"{mode}".Equals(result.Tokens[0].Value, StringComparison.OrdinalIgnoreCase)
+            );
+            if (index < 0)
+            {
+                result.AddError("the mode must be act or observe");
+            }
+
+            return modes.ElementAtOrDefault(index);
+        },
     };
 
     public static CommandRow Row =>

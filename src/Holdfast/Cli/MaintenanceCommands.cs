@@ -52,6 +52,7 @@ internal static class MaintenanceCommands
 
     private static async Task OkToStopAsync(CommandRun run)
     {
+        run.IfRefused(refusal => run.Get(s_wait) > TimeSpan.Zero && refusal.MayPass, ExitCode.NotNow);
         var answer = await WaitOption.AskAsync(
             run.Get(s_wait),
             () => run.AskAsync(AdminApi.OkToStop, new(run.Get(s_host), run.Get(s_withdraw))),

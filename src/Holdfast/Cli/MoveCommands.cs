@@ -187,6 +187,7 @@ internal static class MoveCommands
     {
         var wait = run.Parsed.GetResult(s_wait) is null ? (TimeSpan?)null : run.Get(s_wait);
         long? total = null;
+        run.IfRefused(refusal => refusal.MayPass, ExitCode.NotNow);
         var move = await WaitOption.AskAsync(
             wait ?? TimeSpan.MaxValue,
             AskAndShowAsync,

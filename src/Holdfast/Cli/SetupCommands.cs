@@ -258,7 +258,13 @@ internal static class SetupCommands
             throw new CommandFailedException("Option '--dc' is required for Cassandra, such as --dc eqiad=3.");
         }
 
-        var (isReady, text) = await schema.ApplyAsync(replicas, run.Cancellation);
+        var applying = schema.ApplyAsync(replicas, run.Cancellation);
+        if (await Task.WhenAny(applying, Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System)) != applying)
+        {
+            run.Terminal.ReportWaiting("for the storage to answer");
+        }
+
+        var (isReady, text) = await applying;
         CommandFailedException.ThrowIfAny(isReady ? null : text);
         run.PrintDone("ready", text);
     }

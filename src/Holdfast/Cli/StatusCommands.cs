@@ -63,6 +63,7 @@ internal static class StatusCommands
     {
         var (wait, needsOther) = (run.Get(s_wait), run.Get(s_redundant));
         var isCheck = wait > TimeSpan.Zero || needsOther;
+        run.IfRefused(refusal => isCheck && refusal.MayPass, ExitCode.NotNow);
 
         // A loop that restarts instances waits for this one. A healthy proxy beside it must not end that wait.
         var mayFallBack = run.Server is { SessionPort: 0, Data: null } && (!isCheck || run.Server.Sockets.Count == 0);
@@ -160,17 +161,8 @@ internal static class StatusCommands
     /// <remarks>The storage does not count: all instances share it, so an orchestrator would restart them all, and mend nothing.</remarks>
     private static async Task HealthcheckAsync(CommandRun run)
     {
-        // Every instance answers /healthz, so one that the user has named is only asked at its own socket.
-        var server = run.Server switch
-        {
-            { Port: null } or { SessionPort: 0, Data: null } => run.Server,
-            { Sockets.Count: > 0 } => run.Server with { Port = null },
-            _ => throw new AdminRequestException(
-                "the admin port does not say whose it is: give either --admin, or --port or --data."
-            ),
-        };
         AdminCall<bool> health = new("GET", "/healthz");
-        await AdminClient.SendAsync(server, health, content: null, (_, _) => Task.FromResult(true), run.Cancellation);
+        await AdminClient.SendAsync(run.Server, health, content: null, (_, _) => Task.FromResult(true), run.Cancellation);
         run.Print("alive");
     }
 

@@ -28,7 +28,7 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         var scrape = ScrapeEndpoint.Create(front.Host.Services, front.Listeners.IsAdmin);
         return new()
         {
-            ["/healthz"] = service.HealthAsync,
+            ["/healthz"] = CreateInstanceGuard().Protect(service.HealthAsync),
             ["/readyz"] = service.ReadyAsync,
             ["/metrics"] = SessionMetrics.CountBefore(scrape, instance.Counter),
             ["/openapi"] = service.DescriptionAsync,
@@ -36,12 +36,17 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         };
     }
 
-    private IEnumerable<AdminEndpoint> Guard(IEnumerable<AdminEndpoint> endpoints)
+    private InstanceGuard CreateInstanceGuard()
     {
         var port = front.Listeners.HttpAddress?.Port ?? front.Options.Service.ListenPort;
-        InstanceGuard rightInstance = new(front.Address, port, front.Engine.Capabilities.DataFolder?.Folder);
+        return new(front.Address, port, front.Engine.Capabilities.DataFolder?.Folder);
+    }
+
+    private IEnumerable<AdminEndpoint> Guard(IEnumerable<AdminEndpoint> endpoints)
+    {
+        var rightInstance = CreateInstanceGuard();
         AdminGuard rightCaller = new(front.Options.Admin.ListenAddress, KestrelConfiguration.IsAdminSocket);
-        return endpoints.Select(rightInstance.Protect).Select(rightCaller.Protect);
+        return endpoints.Select(one => rightCaller.Protect(one with { HandleAsync = rightInstance.Protect(one.HandleAsync) }));
     }
 
     private StatusReader CreateStatusReader()

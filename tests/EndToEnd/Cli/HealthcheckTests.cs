@@ -19,6 +19,7 @@ public sealed class HealthcheckTests
 
         Assert.Equal(0, await CheckAsync(folder));
         Assert.Equal(0, await CheckAsync(elsewhere));
+        Assert.Equal(0, await CheckAsync(elsewhere, "--port", $"{main.Port}"));
         Assert.Equal(1, await CheckAsync(elsewhere, "--port", $"{main.Port ^ 1}"));
         Assert.Equal(1, await CheckAsync(elsewhere, "--port", $"{main.Port ^ 1}", "--admin", $"{admin}"));
         await server.SignalAsync("INT");

@@ -64,6 +64,11 @@ public sealed class OperatorTests
             "status"
         );
         await ExpectAsync(holdfast, "pg_dump", "backup", "/backup");
+        string[] backup = ["backup", "/backup", "--config", holdfast.Configuration];
+        Assert.Equal(
+            78,
+            (await Testing.HoldfastProcess.RunAsync(Path.GetDirectoryName(holdfast.Configuration)!, backup)).ExitCode
+        );
         await primary.SetAsync("synchronous_standby_names", "ANY 1 (second, third)");
         await ExpectAsync(holdfast, "would lose no session", "status");
         await ExpectAsync(holdfast, "^not now: .* is the primary", "ok-to-stop", primary.Address);

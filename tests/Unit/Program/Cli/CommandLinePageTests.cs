@@ -49,7 +49,7 @@ public sealed class CommandLinePageTests
 
             `holdfast sessions why` exits with 0 whether the session is live or not. It searches all databases, extends no TTL, and never prints
             or logs a key or a value. It can report a TTL above 34 minutes with an error of up to 2 %.
-            With `--json`, the answer can have these fields, and leaves out the empty ones: `state`, `summary`, `notes`, `database`,
+            With `--json`, the answer can have these fields, and leaves out those without a value, except lists: `state`, `summary`, `notes`, `database`,
             `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by` and `failedAt`.
 
             `holdfast top --json` prints the counters since the server's start, and the top prefixes and writers of the last minute. It then exits.
