@@ -19,7 +19,7 @@ internal static class CoordinatorEndpoints
             ? AdminApi.OkToStop.Serve(
                 (request, token) => DecideAsync(request.Withdraw ? stops.WithdrawAsync : stops.ClearAsync, request.Host, token)
             )
-            : AdminApi.OkToStop.NotImplemented($"{name} has no hosts to stop. This command is for PostgreSQL and Cassandra.");
+            : AdminApi.OkToStop.NotImplemented($"{name} has no hosts to stop. Check storage.engine.");
         if (engine.Capabilities.Coordinators is not { } coordinators)
         {
             AdminCall[] calls = [AdminApi.Coordinators, AdminApi.Drain, AdminApi.Undrain, AdminApi.SetHealthMode];
