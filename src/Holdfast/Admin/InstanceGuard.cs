@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Protocols.Http;
 
 namespace Holdfast.Admin;
 

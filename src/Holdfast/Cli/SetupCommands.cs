@@ -259,7 +259,10 @@ internal static class SetupCommands
         }
 
         var applying = schema.ApplyAsync(replicas, run.Cancellation);
-        if (await Task.WhenAny(applying, Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System)) != applying)
+        await ((Task)applying.WaitAsync(TimeSpan.FromSeconds(3), TimeProvider.System)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+        if (!applying.IsCompleted)
         {
             run.Terminal.ReportWaiting("for the storage to answer");
         }
