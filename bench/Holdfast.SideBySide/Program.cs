@@ -16,6 +16,7 @@ var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
     ["steady"] = SteadyPages.RunAsync,
     ["start"] = Starts.RunAsync,
     ["collections"] = LargeCollections.RunAsync,
+    ["users"] = UserIndexes.RunAsync,
     ["messages"] = MessageDelays.RunAsync,
     ["vacuum"] = OpenTransaction.RunAsync,
     ["cassandra"] = ClusterRounds.RunAsync,

@@ -88,6 +88,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for a put or a renewal whose value is a session. A store that seals its values notes that beside the seal.</summary>
     public bool IsSession { get; init; }
 
+    /// <summary>The <see cref="Entry.Owners"/> after a put. A renewal without them keeps those of its entry.</summary>
+    public OwnerStamp? Owners { get; init; }
+
     /// <summary>True for the put of a session that has a user, or of a lock. It is set only while <see cref="StoreState.IsShortOfSpace"/>.</summary>
     public bool IsNeededByUser { get; init; }
 
@@ -122,7 +125,11 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// For a store without <see cref="Need.MultiKeyCommits"/>: the fences that the change must pass; null for none. A key without
     /// <see cref="Need.Conditions"/> has one at most. Other stores get a check of each fence's key in the commit.
     /// </summary>
-    public Fence[]? Fences { get; init; }
+    public Fence[]? Fences
+    {
+        get => Checks?.Fences;
+        init => Checks = CommitChecks.Of(value, LastCheck);
+    }
 
     /// <summary>
     /// For the key of a <see cref="Tombstone"/>: an entry that expires by this time counts as absent, because its logout came earlier. A
@@ -134,7 +141,25 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// For a put on a store that cannot check a tombstone in the same commit. The store calls it with itself and the key, after it has
     /// chosen the write's timestamp or read the row's version. Any result but null ends the put, which then stores nothing.
     /// </summary>
-    public Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? LastCheck { get; init; }
+    public Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? LastCheck
+    {
+        get => Checks?.LastCheck;
+        init => Checks = CommitChecks.Of(Fences, value);
+    }
+
+    private CommitChecks? Checks { get; init; }
+
+    /// <summary>It is a class because few changes have these, and each change would carry their size.</summary>
+    private sealed record CommitChecks(
+        Fence[]? Fences,
+        Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? LastCheck
+    )
+    {
+        public static CommitChecks? Of(
+            Fence[]? fences,
+            Func<IEntryStore, SessionKey, CancellationToken, ValueTask<WriteResult?>>? lastCheck
+        ) => fences is null && lastCheck is null ? null : new(fences, lastCheck);
+    }
 
     /// <summary>The <see cref="Entry.TtlSeconds"/> after the change. A change that keeps the expiry keeps the TTL too.</summary>
     public int TtlSecondsAt(long nowMs) =>
@@ -149,6 +174,7 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
         Invariant.Check(Edited is null); // only the old store of a move edits in place, and an engine would store an empty value
         Invariant.Check(IgnoresUpToMs == 0 || Tombstone.IsKey(Key));
         Invariant.Check(!IsPrecaution || Kind == ChangeKind.Delete);
+        Invariant.Check(!StoredName.IsOne(Key.Utf8.Span) || (Kind, Condition) == (ChangeKind.Delete, Condition.Always));
         Invariant.Check(!IsValueImmutable || Value.IsSingleSegment);
     }
 

@@ -28,7 +28,7 @@ public static class Databases
     /// <summary>The database of a key; null for the service's own keys, which are in none.</summary>
     public static int? DatabaseOf(ReadOnlySpan<byte> key)
     {
-        if (key is [Marker, .. var rest] && DatabaseCode.Read(rest) is { } database)
+        if (key is [Marker or StoredName.Marker, .. var rest] && DatabaseCode.Read(rest) is { } database)
         {
             return database;
         }

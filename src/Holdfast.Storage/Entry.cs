@@ -50,6 +50,9 @@ public readonly record struct Entry(EntryKind Kind, SessionValue Value, long End
     /// <summary>True if PostgreSQL has sealed it with one of the <see cref="ValueSecrets"/>. A renewal keeps that.</summary>
     public bool HasSecret { get; init; }
 
+    /// <summary>Null unless it is a session that has entered the index of users, in a store with <see cref="StoreTraits.KeepsOwners"/>.</summary>
+    public OwnerStamp? Owners { get; init; }
+
     /// <summary>The entry as a <see cref="Snapshot"/> has it. Disposes of a value that is not wanted.</summary>
     public Entry KeepValueIf(WantsValue wantsValue, int index)
     {

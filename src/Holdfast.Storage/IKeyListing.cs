@@ -51,11 +51,10 @@ public readonly record struct KeyPage(
     /// <summary>The unlisted entries that never expire; null for none.</summary>
     public IReadOnlyList<UnlistedEntry>? UnlistedWithoutTtl { get; init; }
 
-    /// <summary>The first eight bytes of each entry's <see cref="SealedEntry.Name"/>, ascending. Null for a store that does not seal.</summary>
-    public IReadOnlyList<ulong>? Hashes { get; init; }
+    /// <summary>All entries of the page, in the order of their names. Null for a store that does not seal.</summary>
+    public IReadOnlyList<StoredHead>? Heads { get; init; }
 
-    /// <summary>Whether one of the entries was written with <see cref="Change.IsSession"/>.</summary>
-    public bool HasSession { get; init; }
+    public bool HasSession => Heads?.Any(head => head.IsSession) is true;
 
     /// <summary>The entries whose secret this instance lacks, each with the mark of that secret; null for none.</summary>
     public IReadOnlyList<(uint Mark, UnlistedEntry Entry)>? Locked { get; init; }

@@ -44,4 +44,7 @@ public enum Need
 
     /// <summary>Messages and key events reach the subscribers of all instances. Not about one key.</summary>
     Messages,
+
+    /// <summary>The store can keep the index of users, and has all sessions itself. Not about one key.</summary>
+    UserIndex,
 }

@@ -36,6 +36,15 @@ public static class RecordFamilies
     /// <summary>A random id, by which a proxy tells one storage from another.</summary>
     public static RecordFamily StorageId { get; } = Add("storage", "SelfReport", "for ever", Readable, reserve: true);
 
+    // The index of users
+
+    /// <summary>The sessions of one user, by their stored names. The secret of the storage encrypts their labels.</summary>
+    public static RecordFamily UserSessions { get; } =
+        Add("user/", "UserRecord", "a week longer than the user's sessions", Readable);
+
+    /// <summary>The epoch of the index, its applications, and from when on it is complete.</summary>
+    public static RecordFamily UserIndexHead { get; } = Add("user-index", "IndexHead", "for ever", Readable);
+
     // Large collections
 
     /// <summary>A node of a tree. The secret in the collection's root encrypts it once more.</summary>

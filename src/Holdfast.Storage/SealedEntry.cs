@@ -16,11 +16,12 @@ public sealed record SealedEntry(byte[] Name, long EndsAtMs, byte[] Bytes)
         return name;
     }
 
-    /// <summary>Turns the hash of a key into its stored name. They differ only for the parts of a paged collection.</summary>
+    /// <summary>Turns the hash of a key into its stored name. They differ for the parts of a paged collection, and for a <see cref="StoredName"/>.</summary>
     internal static void ReplaceHash(ReadOnlySpan<byte> key, Span<byte> name)
     {
         OwnerKey.ReplaceHash(key, name);
         PageKey.ReplaceHash(key, name);
+        StoredName.ReplaceHash(key, name);
     }
 }
 

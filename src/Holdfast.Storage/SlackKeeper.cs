@@ -120,7 +120,7 @@ public sealed class SlackKeeper(
 
     /// <summary>The guards and the receipt of a commit matter only if it writes something else.</summary>
     private bool NeedsNoWrite(Change change, Entry? entry) =>
-        !change.NeedsCommit
+        change is { NeedsCommit: false } and not { Kind: ChangeKind.Renew, Owners: not null }
         && (
             change is { Kind: ChangeKind.Check } or { IsReceipt: true }
             || (
@@ -133,7 +133,8 @@ public sealed class SlackKeeper(
 
     private bool IsAlreadyStored(Change change, Entry? entry) =>
         NeedsNoWrite(change, entry)
-        && (!IsOfClient(change) || (change.Judge(entry).Status == StoreStatus.Ok && entry?.MayBeLost != true));
+        && (!IsOfClient(change) || (change.Judge(entry).Status == StoreStatus.Ok && entry?.MayBeLost != true))
+        && (!IsPut(change) || change.Owners is null || entry?.Owners?.Owners.SequenceEqual(change.Owners.Owners) is true);
 
     /// <summary>
     /// Another instance may have changed the key since its copy was made. That is harmless for the usual save of a new value, which

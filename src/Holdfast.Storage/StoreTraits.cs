@@ -26,6 +26,9 @@ public sealed record StoreTraits
     /// <summary>True if a read can have an <see cref="EntryResult.Expired"/>.</summary>
     public bool KeepsExpired { get; init; }
 
+    /// <summary>True if an entry keeps its <see cref="Entry.Owners"/>, and can be addressed by its <see cref="StoredName"/>.</summary>
+    public bool KeepsOwners { get; init; }
+
     /// <summary>True if the database removes an entry at its expiry by itself, so that no expiry ever gets a record.</summary>
     public bool ExpiresUnseen { get; init; }
 

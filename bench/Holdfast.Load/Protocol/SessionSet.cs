@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
 
 namespace Holdfast.Load.Protocol;
 
@@ -7,12 +9,16 @@ namespace Holdfast.Load.Protocol;
 internal sealed class SessionSet
 {
     public const int KeyLength = 32;
+    public const int SessionsPerUser = 3;
 
     private const int PoolLength = 1 << 20;
     private const string Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 
     private readonly byte[] _pool;
     private readonly ulong _seed;
+
+    /// <summary>Null for random values. Otherwise each value is this one, with the id of its user.</summary>
+    private byte[]? _ofUser;
 
     public SessionSet(int count, int valueBytes, ulong seed)
     {
@@ -45,8 +51,39 @@ internal sealed class SessionSet
         }
     }
 
-    public ReadOnlySpan<byte> Value(int number) =>
-        _pool.AsSpan((int)(Mix(_seed ^ (ulong)number) % PoolLength), ValueBytes);
+    /// <summary>Sessions of Express with Passport, for one thread.</summary>
+    public static SessionSet OfUsers(int count)
+    {
+        var cart = Enumerable.Range(1, 17).Select(item => $$"""{"sku":"{{Mix((ulong)item):x16}}","count":{{item}},"price":19.5}""");
+        var session = Encoding.ASCII.GetBytes(
+            """{"cookie":{"originalMaxAge":86400000,"expires":"2027-01-10T12:00:00.000Z","httpOnly":true,"path":"/"},"cart":["""
+                + $$$"""{{{string.Join(',', cart)}}}],"passport":{"user":{{{UserId(0)}}}}}"""
+        );
+        return new(count, session.Length, seed: 1) { _ofUser = session };
+    }
+
+    /// <summary>Each has nine digits.</summary>
+    public static int UserId(int user) => 100_000_000 + user;
+
+    /// <summary>The bytes are valid until the next call.</summary>
+    public ReadOnlySpan<byte> Value(int number)
+    {
+        if (_ofUser is null)
+        {
+            return _pool.AsSpan((int)(Mix(_seed ^ (ulong)number) % PoolLength), ValueBytes);
+        }
+
+        _ = UserId(number / SessionsPerUser).TryFormat(_ofUser.AsSpan(^11..^2), out _, provider: CultureInfo.InvariantCulture);
+        return _ofUser;
+    }
+
+    /// <summary>The command that saves the session of a user, with spaces between its words.</summary>
+    public string SaveOf(int number)
+    {
+        Span<byte> key = stackalloc byte[KeyLength];
+        WriteKey(number, key);
+        return $"SET {Encoding.ASCII.GetString(key)} {Encoding.ASCII.GetString(Value(number))} EX 86400";
+    }
 
     /// <summary>SplitMix64's finalizer (Steele, Lea and Flood 2014).</summary>
     public static ulong Mix(ulong value)

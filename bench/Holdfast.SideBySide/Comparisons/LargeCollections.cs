@@ -65,7 +65,12 @@ internal static class LargeCollections
             .. from load in s_loads
             from size in s_sizes
             select ComparisonRun.Measure($"{load.Title} among {size:N0}", all, settings, (contestant, length, _) =>
-                Run(contestant, length, () => load.Commands(size, random.Next(size), ++step))
+                OneClient.Run(
+                    contestant,
+                    length,
+                    () => load.Commands(size, random.Next(size), ++step),
+                    (client, command) => client.Ask(command)
+                )
             ),
         ];
 
@@ -100,32 +105,5 @@ internal static class LargeCollections
                 client.Ask(["RPUSH", $"l{size}", .. items.Select(one => one.Item)]);
             }
         }
-    }
-
-    private static Sample Run(Contestant contestant, TimeSpan length, Func<string[]> next)
-    {
-        using BlockingRedis client = new(contestant.Port);
-        List<double> tookMs = [];
-        var time = TimeProvider.System;
-        var (before, began) = (contestant.ProcessorTime, time.GetTimestamp());
-        while (time.GetElapsedTime(began) < length)
-        {
-            foreach (var command in next())
-            {
-                var sent = time.GetTimestamp();
-                client.Ask(command.Split(' '));
-                tookMs.Add(time.GetElapsedTime(sent).TotalMilliseconds);
-            }
-        }
-
-        var rate = tookMs.Count / time.GetElapsedTime(began).TotalSeconds;
-        tookMs.Sort();
-        return new(
-            tookMs.Count,
-            contestant.ProcessorTime - before,
-            rate,
-            tookMs[tookMs.Count / 2],
-            tookMs[tookMs.Count * 99 / 100]
-        );
     }
 }

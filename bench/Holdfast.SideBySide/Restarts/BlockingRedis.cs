@@ -70,6 +70,28 @@ internal sealed class BlockingRedis : IDisposable
         }
     }
 
+    /// <summary>Sends a command, and returns the number that its reply is, or the number of its elements.</summary>
+    public int Count(string[] command)
+    {
+        Send([command]);
+        return ReadReply();
+
+        int ReadReply()
+        {
+            var line = ReadLine();
+            var number = line[0] is '*' or '$' or ':'
+                ? int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture)
+                : throw new InvalidOperationException($"{command[0]} got the reply {line}");
+            for (var element = 0; line[0] == '*' && element < number; element++)
+            {
+                ReadReply();
+            }
+
+            _ = line[0] == '$' && number >= 0 ? ReadLine() : null;
+            return number;
+        }
+    }
+
     public void Subscribe(string channel)
     {
         Send([

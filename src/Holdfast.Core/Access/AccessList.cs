@@ -98,7 +98,7 @@ public sealed class AccessList(Dictionary<string, Caller> callers)
             var rights = ParseRights(fields[2]);
             if (rights == Rights.None)
             {
-                errors.Add((number, "the rights must be read, write, delete, list or flush, with commas between"));
+                errors.Add((number, "the rights must be read, write, delete, list, flush or users, with commas between"));
             }
 
             var prefixes = AccessLine.SplitPrefixes(fields[3]);

@@ -14,6 +14,9 @@ public enum Rights
 
     /// <summary>To empty a database. It counts only for a caller with all keys.</summary>
     Flush = 16,
+
+    /// <summary>To look a user up on the status page, and to end that user's sessions there.</summary>
+    Users = 32,
 }
 
 /// <summary>A program that may use sessions.</summary>

@@ -21,7 +21,7 @@ public sealed class Passwords
     public static Caller Holder { get; } =
         new(
             "default",
-            Enum.GetValues<Rights>().Aggregate((all, one) => all | one),
+            Enum.GetValues<Rights>().Aggregate((all, one) => all | one) & ~Rights.Users,
             [
                 [],
             ]

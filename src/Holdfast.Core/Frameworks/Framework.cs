@@ -141,6 +141,16 @@ public sealed class Framework(string name, string title)
         return Id.MinLength == Id.MaxLength && Id.Ends(key) ? key[..^Id.MinLength] : KeyNames.BeforeIdCharacters(key);
     }
 
+    /// <summary>Returns all that stands before the id in the key of a session. It tells one application from another.</summary>
+    public ReadOnlySpan<byte> ApplicationIn(ReadOnlySpan<byte> key)
+    {
+        // Without a separator, the key may have an id of another form than the framework's own.
+        var start = Id.Ends(key) ? Id.StartIn(key) : 0;
+        var isSeparated = start > 0 && !char.IsAsciiLetterOrDigit((char)key[start - 1]);
+        var shortest = HasDefaultKey(key) ? PrefixIn(key) : KeyNames.BeforeIdCharacters(key);
+        return isSeparated && start > shortest.Length ? key[..start] : shortest;
+    }
+
     /// <summary>Whether a key has one of these forms, with an id of this framework.</summary>
     public bool HasKeyOf(KeyForm[] forms, ReadOnlySpan<byte> key)
     {

@@ -16,7 +16,7 @@ public static class FrameworkTable
     private static readonly IdAttribute[] s_loginsOfDevise =
     [
         new("warden.user.user.key", "0.0"),
-        new("warden.user.*", "0.0") { IsOfOtherUsers = true },
+        new("warden.user.*", "0.0") { GuardIn = name => Between(name, "warden.user.", ".key") },
     ];
 
     /// <summary>The first row whose key or marks fit a session gets it. So a framework stands before the one that it builds on.</summary>
@@ -154,7 +154,10 @@ public static class FrameworkTable
             Reuse = IdReuse.ForGuests,
             HasConnectionPerPage = true,
             Renewal = RenewalStyle.Save,
-            Format = new(Serializer.Php) { Logins = [new("login_web_*"), new("login_*") { IsOfOtherUsers = true }] },
+            Format = new(Serializer.Php)
+            {
+                Logins = [new("login_web_*") { EndsInHash = true }, new("login_*") { GuardIn = GuardOfLaravel }],
+            },
         },
         new("mediawiki", "MediaWiki")
         {
@@ -204,7 +207,14 @@ public static class FrameworkTable
             Format = new(Serializer.Java, Serializer.Json)
             {
                 FieldPrefix = "sessionAttr:",
-                Logins = [new("SPRING_SECURITY_CONTEXT", "authentication.principal.username", "authentication.principal")],
+                Logins =
+                [
+                    new("SPRING_SECURITY_CONTEXT", "authentication.principal.username", "authentication.principal"),
+                    new("SPRING_SECURITY_CONTEXT", "authentication.authorities.*.*.source.principal.username")
+                    {
+                        IsOfRealUser = true,
+                    },
+                ],
             },
         },
         new("symfony", "Symfony")
@@ -221,7 +231,11 @@ public static class FrameworkTable
             Format = new(Serializer.Php)
             {
                 Sections = ["_sf2_attributes"],
-                Logins = [new("_security_main", "*.0.id"), new("_security_*", "*.0.id") { IsOfOtherUsers = true }],
+                Logins =
+                [
+                    new("_security_main", "*.0.id"),
+                    new("_security_*", "*.0.id") { GuardIn = name => Between(name, "_security_", "") },
+                ],
             },
         },
         new("magento", "Magento")
@@ -348,4 +362,19 @@ public static class FrameworkTable
     /// <summary>All that the <see cref="SessionRecognizer"/> can tell without a name.</summary>
     public static IReadOnlyList<Framework> Recognized =>
         field ??= [FrameworkVariants.SymfonyOnPhp, .. s_rows, FrameworkVariants.OldFlask, FrameworkVariants.Package];
+
+    private static string? Between(string name, string start, string end) =>
+        name.Length > start.Length + end.Length
+        && name.StartsWith(start, StringComparison.Ordinal)
+        && name.EndsWith(end, StringComparison.Ordinal)
+            ? name[start.Length..^end.Length]
+            : null;
+
+    /// <summary>The attribute's name ends in the SHA-1 of the guard's class.</summary>
+    private static string? GuardOfLaravel(string name) =>
+        Between(name, "login_", "") is { Length: > 41 } rest
+        && rest[^41] == '_'
+        && !rest.AsSpan(^40).ContainsAnyExcept(HexLetters)
+            ? rest[..^41]
+            : null;
 }

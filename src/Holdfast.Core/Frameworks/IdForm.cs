@@ -12,12 +12,16 @@ public sealed class IdForm(string alphabet, int minLength, int maxLength)
     public const string Capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
     public const string Base64Url = Digits + Small + Capitals + "_-";
 
+    private static readonly SearchValues<byte> s_ofWords = SearchValues.Create(Encoding.ASCII.GetBytes(Small + "_-"));
+
     private readonly SearchValues<byte> _alphabet = SearchValues.Create(Encoding.ASCII.GetBytes(alphabet));
 
     public IdForm(string alphabet, int length)
         : this(alphabet, length, length) { }
 
     public static SearchValues<byte> HexDigits { get; } = SearchValues.Create(Encoding.ASCII.GetBytes(Hex));
+
+    public static SearchValues<char> HexLetters { get; } = SearchValues.Create(Hex);
 
     public static IdForm Guid { get; } = new(Hex + "-", 36) { Test = static id => System.Guid.TryParse(id, out _) };
 
@@ -36,6 +40,17 @@ public sealed class IdForm(string alphabet, int minLength, int maxLength)
     public Func<ReadOnlySpan<byte>, bool> Test { private get; init; } = static _ => true;
 
     public static bool HasCapital(ReadOnlySpan<byte> id) => id.ContainsAnyInRange((byte)'A', (byte)'Z');
+
+    /// <summary>Where the id begins in a key with a prefix of the site's choice. In doubt it is earlier, so the prefix has no part of the id.</summary>
+    public int StartIn(ReadOnlySpan<byte> name)
+    {
+        var usualLength = minLength == maxLength ? minLength : 32;
+
+        // The id of Express can have each character of a prefix such as "shop_". But it hardly begins with such a word.
+        var start = name.LastIndexOfAnyExcept(_alphabet) + 1;
+        var word = name[start..Math.Max(start, name.Length - usualLength)];
+        return word is [_, .., (byte)'_' or (byte)'-'] && !word.ContainsAnyExcept(s_ofWords) ? start + word.Length : start;
+    }
 
     public bool Fits(ReadOnlySpan<byte> id) =>
         id.Length >= minLength && id.Length <= maxLength && !id.ContainsAnyExcept(_alphabet) && Test(id);

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Frameworks;
 
-/// <summary>Looks for one member of a JSON object. It reads only as far as it must, and allocates nothing for valid JSON.</summary>
+/// <summary>Looks for members of a JSON object. It reads only as far as it must, and allocates nothing for valid JSON.</summary>
 internal static class JsonMembers
 {
     /// <summary>Whether the object at the top has this member.</summary>
@@ -17,6 +17,38 @@ internal static class JsonMembers
         ReadOnlySpan<byte> name,
         ReadOnlySpan<byte> inner = default
     ) => TryFind(json, name, inner, out var text) ? text : [];
+
+    /// <summary>Hashes the members at the top whose names may have one of these starts. Returns null unless this is an object.</summary>
+    public static ulong? HashOf(ReadOnlySpan<byte> json, byte[][] starts, ulong seed)
+    {
+        if (json is not [(byte)'{', .., (byte)'}'])
+        {
+            return null;
+        }
+
+        try
+        {
+            Utf8JsonReader reader = new(json);
+            reader.Read();
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                var (from, isWanted) = ((int)reader.TokenStartIndex, reader.ValueIsEscaped);
+                foreach (var start in starts)
+                {
+                    isWanted |= reader.ValueSpan.StartsWith(start);
+                }
+
+                reader.Skip();
+                seed = isWanted ? KeyNames.Hash(json[from..(int)reader.BytesConsumed], seed) : seed;
+            }
+
+            return seed;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     private static bool TryFind(
         ReadOnlySpan<byte> json,

@@ -39,10 +39,9 @@ public readonly record struct RecognizedSession(Framework Framework, bool IsCert
         var format = Framework.Format;
         return logins is []
             ? null
-            : LoginAttributes.FindUser(
-                Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text),
-                format.Sections,
-                logins
-            );
+            : LoginAttributes
+                .Find(Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text), format.Sections, logins)
+                .Find(login => login.Guard is "")
+                .Id;
     }
 }

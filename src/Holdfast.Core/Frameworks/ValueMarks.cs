@@ -28,6 +28,10 @@ internal static class ValueMarks
     private static readonly byte[] s_lock = [.. "lock"u8];
     private static readonly byte[] s_sessdata = [.. "sessdata"u8];
 
+    /// <summary>All fields at which the tests of hashes look.</summary>
+    public static ReadOnlyMemory<byte>[] FieldsOfHashes { get; } =
+    [s_creationTime, s_lastAccessedTime, s_maxInactiveInterval, s_data, s_lock, s_sessdata];
+
     public static bool None(ReadOnlySpan<byte> name, in ValueView value) => false;
 
     /// <summary>The format of <c>ISession</c>, within an entry of the distributed cache.</summary>

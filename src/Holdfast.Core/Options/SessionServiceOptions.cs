@@ -15,5 +15,10 @@ public sealed record SessionServiceOptions(
     /// <summary><c>storage.embedded.max_bytes</c>; 0 for a store without a bound.</summary>
     public long StoreBytes { get; init; }
 
+    public UserOptions Users { get; init; } = new();
+
+    /// <summary>Beside Kask, the index would miss the logins that Kask stores.</summary>
+    public bool IndexesUsers => Users.IsIndexed ?? !Service.ReplacesKask;
+
     public SessionRecognizer Recognizer { get; } = new(FrameworkTable.Recognized, SessionKeys.Frameworks, FinalLogout.Prefixes);
 }

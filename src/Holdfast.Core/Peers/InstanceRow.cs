@@ -25,6 +25,9 @@ public sealed record InstanceRow(
     /// <summary>The stamps that mark an entry as a session. They also have its state of slack.</summary>
     public const string SessionStampsFormat = "session stamps";
 
+    /// <summary>The index of users. Only an instance that keeps it lists this format.</summary>
+    public const string UsersFormat = "users";
+
     public const string SecretSetting = "listing.key_file";
     public const string PreviousSecretSetting = "listing.previous_key_file";
 

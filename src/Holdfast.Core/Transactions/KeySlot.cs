@@ -57,6 +57,12 @@ public sealed class KeySlot
     /// <summary>What the store had; null for nothing.</summary>
     public Entry? Basis { get; private set; }
 
+    /// <summary>Whether the bytes of the basis can still be read.</summary>
+    public bool HoldsValue => _holdsValue && Basis!.Value.Value != BytesValue.Omitted;
+
+    /// <summary>The users of the stored session, if the index of users has looked for them; otherwise null.</summary>
+    public UInt128[]? EarlierOwners { get; set; }
+
     /// <inheritdoc cref="EntryResult.Expired"/>
     public ExpiredEntry? Expired { get; private set; }
 
@@ -108,6 +114,9 @@ public sealed class KeySlot
 
     /// <summary>Null unless the value that it puts or renews is a session. Call <see cref="Recognize"/> first.</summary>
     public RecognizedSession? Session { get; private set; }
+
+    /// <inheritdoc cref="Storage.Change.Owners"/>
+    public OwnerStamp? Owners { get; set; }
 
     /// <summary>Null unless its delete ends a session whose logout is final.</summary>
     public FinalLogout? FinalLogout
@@ -188,6 +197,7 @@ public sealed class KeySlot
         (ExpiresAtMs, Terms, Role, Order, DroppedBy) = (0, default, ExpiryRole.Plain, KeyOrder.Untouched, null);
         (DeletedBy, StaysMissing, IsRenamed, HasNamedTtl) = (null, false, false, false);
         (IsShared, Session, _isRecognized, _isNoSession, FinalLogout) = (false, null, false, false, null);
+        (Owners, EarlierOwners) = (null, null);
     }
 
     public void Pin() => IsPinned = true;
@@ -287,7 +297,7 @@ public sealed class KeySlot
     {
         (Terms, HasNamedTtl) = (Terms with { MayBeLate = false }, HasNamedTtl && expiresAtMs == ExpiresAtMs);
         (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
-        (Session, _isRecognized) = (null, false);
+        (Session, _isRecognized, Owners) = (null, false, null);
         WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
     }
 
@@ -323,6 +333,7 @@ public sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
+            Owners = Owners,
             NeedsSecret = kind == ChangeKind.Put && _isRecognized && _isNoSession,
             MayEndLogins = kind == ChangeKind.Put && Session is not null && Order.Has(Intent.Remove),
             LeadSeconds = FinalLogout is { Protection: Protection.LaterDelete } logout

@@ -56,7 +56,7 @@ public sealed class LiveSessions(IUserObserver users, DatabaseListing databases)
                 }
             }
 
-            cursor = valuesLeft > 0 || page.Hashes is not null ? page.Cursor : 0;
+            cursor = valuesLeft > 0 || page.Heads is not null ? page.Cursor : 0;
         } while (cursor != 0);
 
         return false;

@@ -17,6 +17,7 @@ using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;
 using Holdfast.Transactions.Running;
+using Holdfast.Users;
 
 namespace Holdfast.Transactions;
 
@@ -54,6 +55,7 @@ public sealed class SessionService
             ? new(listing, time) { DatabaseCount = options.Redis.DatabaseCount, High = () => store.Capabilities.HighDatabases }
             : null;
         Tombstones = new(options, store, roster, meters, time, logger);
+        UserIndex = new(options, store, roster, Tombstones, users);
         Listing = new(store, Keyspace, time, logger);
         LiveSessions = new(users, Listing);
         _pages = new(new(options.Redis, store, Limits), new(store, logger));
@@ -113,6 +115,8 @@ public sealed class SessionService
 
     public IUserObserver Users { get; }
 
+    public UserIndex UserIndex { get; }
+
     public SessionKeyOptions SessionKeys => _options.SessionKeys;
 
     public SessionRecognizer Recognizer => _options.Recognizer;
@@ -147,5 +151,5 @@ public sealed class SessionService
         : RightsFor(operation) & ~caller.Rights;
 
     /// <summary>A connection uses one transaction for all its requests.</summary>
-    public Transaction CreateTransaction() => new(Store, Limits, Recognizer, Tombstones, _pages, Broker);
+    public Transaction CreateTransaction() => new(Store, Limits, Recognizer, Tombstones, _pages, Broker, UserIndex);
 }

@@ -57,6 +57,7 @@ public sealed partial class Transaction
     private async ValueTask LookBeforeDeleteAsync(KeySlot slot)
     {
         _command.Requester.Notes?.Forget(slot.Key);
+        NoteOwnersBeforeDelete(slot);
 
         // A listed prefix needs no value. On Kask's table, the read would be a further round trip, so an unmistakable key suffices too.
         var byKey = recognizer.Recognize(slot.Key, ValueView.Unknown);
@@ -68,6 +69,7 @@ public sealed partial class Transaction
         }
 
         await PeekAsync(slot);
+        NoteOwnersBeforeDelete(slot);
         if (slot.Exists && !IsFlushed(slot))
         {
             NoteEnd(slot, ValueView.Of(slot.Value));

@@ -9,6 +9,7 @@ using Holdfast.Telemetry.Writers;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Paged;
 using Holdfast.Transactions.Requests;
+using Holdfast.Users;
 using Holdfast.Values;
 
 namespace Holdfast.Transactions;
@@ -28,7 +29,8 @@ public sealed partial class Transaction(
     SessionRecognizer recognizer,
     Tombstones tombstones,
     PagedCollections pages,
-    Broker broker
+    Broker broker,
+    UserIndex userIndex
 ) : IMemoryMeter
 {
     /// <summary>A slot, its value, its tombstone, its record, and their places in the dictionary and the commit.</summary>
@@ -230,9 +232,12 @@ public sealed partial class Transaction(
 
     /// <summary>The keys whose locks the attempt respects. A logout needs none, because its tombstone keeps the order.</summary>
     public SessionKey[] ListKeysToLock() =>
-        [.. from slot in UsedSlots() where slot.Stores || (slot.Deletes && slot.Order.Leaves is null) select slot.Key];
+        [
+            .. from slot in UsedSlots() where slot.Stores || (slot.Deletes && slot.Order.Leaves is null) select slot.Key,
+            .. IndexKeys,
+        ];
 
-    public Attempt.Conflict Conflict() => new([.. _slots.Keys]);
+    public Attempt.Conflict Conflict() => new([.. _slots.Keys, .. IndexKeys]);
 
     public IEnumerable<KeySlot> SlotsIn(int database) =>
         _slots.All.ToArray().Where(slot => Databases.DatabaseOf(slot.Key.Utf8.Span) == database);
@@ -352,7 +357,7 @@ public sealed partial class Transaction(
         : FrameworkLookup.IsTimer(slot.Key.Utf8.Span) ? ExpiryRole.Timer
         : ExpiryRole.Plain;
 
-    private void Require(Changes level) => Changes = level > Changes ? level : Changes;
+    internal void Require(Changes level) => Changes = level > Changes ? level : Changes;
 
     private void Change(KeySlot slot, ChangeKind kind, EntryValue? value, long expiresAtMs, Changes level)
     {
@@ -385,7 +390,7 @@ public sealed partial class Transaction(
         _expected?.Clear();
         UsedPages?.Clear();
         (Flushes, _heldBytes, _writtenBytes, _replyBytes, _foreseenBytes, Moments) = (null, 0, 0, 0, 0, 0);
-        (UsedOutbox, LazyReads, OwnChanges, Changes) = (null, null, [], Changes.None);
+        (UsedOutbox, UsedIndexChanges, LazyReads, OwnChanges, Changes) = (null, null, null, [], Changes.None);
         IsStale = HasReadToWrite = HasUncheckedReads = CreatesWithoutCondition = false;
         limits.Buffers.Release(TakeReservation(long.MaxValue));
     }

@@ -48,6 +48,11 @@ internal static class CassandraLimits
         "Use PostgreSQL, or use Redis for the part of the application that needs messages."
     );
 
+    private static readonly Limitation s_userIndex = new(
+        "Kask's table on Cassandra cannot keep the index of users",
+        "Run 'holdfast schema apply': it creates the table for that index."
+    );
+
     /// <summary>Kask's table has a text column for the keys of database 0, and Holdfast's own.</summary>
     public static bool FitsKasksTable(SessionKey key) =>
         Databases.IsPlainName(key.Utf8.Span) || Databases.DatabaseOf(key.Utf8.Span) is null;
@@ -66,5 +71,6 @@ internal static class CassandraLimits
             Need.AllDatabases => s_allDatabases,
             Need.SessionCount => s_sessionCount,
             Need.Messages => s_messages,
+            Need.UserIndex => isInKasksTable(RecordFamilies.UserIndexHead.Key) ? s_userIndex : null,
         };
 }

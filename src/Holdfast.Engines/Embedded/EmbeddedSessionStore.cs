@@ -73,7 +73,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
 
         bool sync = options.Durability == Durability.Sync;
         _expired = new ExpiredEntries(this, _current, recent, renewals, folder.Clock, ids, tally);
-        Traits = new() { KeepsExpired = true };
+        Traits = new() { KeepsExpired = true, KeepsOwners = true };
         State = new()
         {
             IsJustRestored = RestoredBackupTime is not null && !File.Exists(folder.Clock.Path), // each start writes that file

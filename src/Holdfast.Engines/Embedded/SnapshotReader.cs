@@ -186,6 +186,7 @@ internal sealed class SnapshotReader(
                 {
                     TtlSeconds = state.Header.TtlSeconds,
                     Slack = state.Slack,
+                    Owners = state.Header.Owners,
                 };
             }
         }

@@ -43,7 +43,12 @@ internal sealed class StoredSessionValue : SessionValue
 
         return new EntryResult(
             StoreStatus.Ok,
-            new Entry(state.Kind, stored, endsAtMs, state.Version) { TtlSeconds = state.Header.TtlSeconds, Slack = state.Slack }
+            new Entry(state.Kind, stored, endsAtMs, state.Version)
+            {
+                TtlSeconds = state.Header.TtlSeconds,
+                Slack = state.Slack,
+                Owners = state.Header.Owners,
+            }
         );
     }
 

@@ -25,6 +25,9 @@ internal sealed class ValueCache(long capacityBytes)
     /// <inheritdoc cref="ValueCacheShard.BeginFlush"/>
     public void BeginFlush() => Array.ForEach(_shards, static shard => shard.BeginFlush());
 
+    /// <inheritdoc cref="ValueCacheShard.BeginDeletes"/>
+    public void BeginDeletes(long[] writeIds) => Array.ForEach(_shards, shard => shard.BeginDeletes(writeIds));
+
     /// <inheritdoc cref="ValueCacheShard.EndWrites"/>
     public void EndWrites() => Array.ForEach(_shards, static shard => shard.EndWrites());
 

@@ -12,6 +12,9 @@ internal sealed class ValueCacheShard(long capacityBytes)
     private readonly Lock _lock = new();
     private readonly Dictionary<SessionKey, CacheEntry> _entries = [];
     private readonly List<CacheEntry> _clock = [];
+
+    /// <summary>The sessions of users by their write ids, because the index of users deletes them without their keys.</summary>
+    private readonly Dictionary<long, CacheEntry> _owned = [];
     private int _hand;
     private long _bytes;
     private long _version;
@@ -53,6 +56,22 @@ internal sealed class ValueCacheShard(long capacityBytes)
         }
     }
 
+    /// <summary>As <see cref="BeginWrite"/>, for entries that have an <see cref="OwnerStamp"/>, and whose keys are unknown.</summary>
+    public void BeginDeletes(long[] writeIds)
+    {
+        lock (_lock)
+        {
+            _isWriting = true;
+            foreach (long writeId in writeIds)
+            {
+                if (_owned.TryGetValue(writeId, out CacheEntry? old))
+                {
+                    RemoveUnderLock(old);
+                }
+            }
+        }
+    }
+
     /// <summary>As <see cref="BeginWrite"/> for all keys.</summary>
     public void BeginFlush()
     {
@@ -61,6 +80,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
             _isWriting = true;
             _entries.Clear();
             _clock.Clear();
+            _owned.Clear();
             _bytes = 0;
         }
     }
@@ -107,6 +127,11 @@ internal sealed class ValueCacheShard(long capacityBytes)
 
             entry.Place = _clock.Count;
             _clock.Add(entry);
+            if (entry.State.Header.Owners is not null)
+            {
+                _owned[entry.State.WriteId] = entry;
+            }
+
             _bytes += entry.CostBytes;
         }
     }
@@ -115,6 +140,7 @@ internal sealed class ValueCacheShard(long capacityBytes)
     private void RemoveUnderLock(CacheEntry entry)
     {
         _ = _entries.Remove(entry.Key);
+        _ = entry.State.Header.Owners is not null && _owned.Remove(entry.State.WriteId);
         _bytes -= entry.CostBytes;
         _clock[^1].Place = entry.Place;
         _clock[entry.Place] = _clock[^1];
@@ -126,9 +152,12 @@ internal sealed class ValueCacheShard(long capacityBytes)
 internal sealed record CacheEntry(SessionKey Key, byte[] Value, EntryState State)
 {
     // The memory of an entry besides its bytes: this object, its place in the list, two array headers, and a slot in the dictionary.
-    private const int OverheadBytes = 216;
+    private const int OverheadBytes = 224;
 
-    public int CostBytes => Key.Utf8.Length + Value.Length + OverheadBytes;
+    // A stamp with its array, and a slot in the dictionary of write ids.
+    private const int OwnerBytes = 128;
+
+    public int CostBytes => Key.Utf8.Length + Value.Length + OverheadBytes + (State.Header.Owners is null ? 0 : OwnerBytes);
 
     /// <summary>True if the entry was read since the hand last came by.</summary>
     public bool Visited { get; set; }

@@ -159,6 +159,7 @@ internal sealed class PostgresSessionStore : IEntryStore, ISealedImport, IAsyncD
             // A commit is visible without its standby after a cancelled wait, and after a restart of the primary.
             MayReadUnconfirmed = true,
             KeepsExpired = true,
+            KeepsOwners = true,
         };
 
     public Capabilities Capabilities { get; }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Holdfast.Protocols.Http;
 
 /// <summary>Finds the caller of an HTTP request by its bearer token and its certificate.</summary>
-internal static class HttpCallers
+public static class HttpCallers
 {
     private const string Scheme = "Bearer ";
 

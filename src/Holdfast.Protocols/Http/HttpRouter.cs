@@ -40,9 +40,17 @@ public sealed class HttpRouter(
     {
         var path = RequestPath.Decode(((IHttpRequestFeature)context.Features[typeof(IHttpRequestFeature)]!).RawTarget);
         var onAdmin = isAdmin(context);
-        if (!onAdmin && FindKeyStart(context, path) is { } keyStart)
+        var keyStart = onAdmin ? null : FindKeyStart(context, path);
+        if (!onAdmin && UserEndpoint.Has(path) && (keyStart is null || path.Under(keyStart.Value).Key.Span.Contains((byte)'/')))
         {
-            return sessions.HandleAsync(context, path.Under(keyStart));
+            var text = Encoding.UTF8.GetString(path.Path.Span);
+            path.Return();
+            return RunOnPoolAsync(request => sessions.Users.HandleAsync(request, text), context);
+        }
+
+        if (keyStart is not null)
+        {
+            return sessions.HandleAsync(context, path.Under(keyStart.Value));
         }
 
         var isWebPage = !onAdmin && sessions.IsWebPage(context.Request);

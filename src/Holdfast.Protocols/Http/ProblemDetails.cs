@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Limiting;
 using Holdfast.Operations;
@@ -70,6 +71,9 @@ public sealed class ProblemDetails(int status, string name, string title, string
     /// <summary>A bad request with its cause after Kask's sentence.</summary>
     /// <param name="cause">ASCII without characters that JSON escapes. Never contains a key.</param>
     public static ProblemDetails BadRequestFor(string cause) => new(400, "bad_request", "Bad request", $"{Incorrect}: {cause}");
+
+    /// <summary>The same for a cause with any characters.</summary>
+    public static ProblemDetails BadRequestWith(string text) => BadRequestFor(JsonEncodedText.Encode(text).ToString());
 
     /// <summary>The document for an outcome other than <see cref="Outcome.Done"/>.</summary>
     public static ProblemDetails For(Outcome outcome) => outcome switch

@@ -40,20 +40,12 @@ internal sealed class RequestChecks(
         CrossSiteGuard.HasOrigin(request)
         || (options.OnlyLoopbackHosts ? !CrossSiteGuard.NamesThisMachine(request) : CrossSiteGuard.IsRebound(request));
 
-    /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
+    /// <summary>Checks that the request comes from a client that this listener serves.</summary>
     /// <param name="caller">Null if everybody may do everything.</param>
-    /// <param name="life">What the header Holdfast-TTL asks for.</param>
     /// <param name="wait">For so long, the client must get no answer, because it may be guessing the password.</param>
-    public ProblemDetails? FindProblem(
-        HttpContext context,
-        in RequestPath path,
-        Operation operation,
-        out Caller? caller,
-        out SessionTtl? life,
-        out TimeSpan wait
-    )
+    public ProblemDetails? FindCallerProblem(HttpContext context, out Caller? caller, out TimeSpan wait)
     {
-        (caller, life, wait) = (null, null, TimeSpan.Zero);
+        (caller, wait) = (null, TimeSpan.Zero);
         var request = context.Request;
         var headers = request.Headers;
 
@@ -93,7 +85,24 @@ internal sealed class RequestChecks(
             login.IsComplete = static () => true;
         }
 
-        if (FindPathProblem(context, path) is { } problem)
+        return null;
+    }
+
+    /// <summary>Checks the caller, and then in Kask's order: query, number of segments, empty key, method.</summary>
+    /// <inheritdoc cref="FindCallerProblem" path="/param"/>
+    /// <param name="life">What the header Holdfast-TTL asks for.</param>
+    public ProblemDetails? FindProblem(
+        HttpContext context,
+        in RequestPath path,
+        Operation operation,
+        out Caller? caller,
+        out SessionTtl? life,
+        out TimeSpan wait
+    )
+    {
+        life = null;
+        var (request, headers) = (context.Request, context.Request.Headers);
+        if ((FindCallerProblem(context, out caller, out wait) ?? FindPathProblem(context, path)) is { } problem)
         {
             return problem;
         }

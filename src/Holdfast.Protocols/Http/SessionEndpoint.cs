@@ -36,6 +36,8 @@ public sealed class SessionEndpoint(
     private readonly RequestTracing _spans = new(options.BaseUri);
     private readonly Limits _limits = sessions.Limits;
 
+    public UserEndpoint Users => field ??= new(sessions, _checks);
+
     /// <summary>Answers a request whose path starts with the base URI, and returns the path's buffer.</summary>
     /// <remarks>All waits are in this method itself, because each further async method that has to wait costs about 1 µs.</remarks>
     public async Task HandleAsync(HttpContext context, RequestPath path)

@@ -7,6 +7,7 @@ namespace Holdfast.Storage.Sealing;
 /// Version 1 is a byte for the version and eight for the expiry. It is written whenever it is enough. Version 2 adds a byte for the kind, two
 /// for the length of the sealed id, and that id. Version 3 has the same, and begins an <see cref="EditedEntry"/>.
 /// Version 4 has the four bytes of a <see cref="SecretMark"/> before the id, and counts them in that length.
+/// In versions 2 and 4, an <see cref="OwnerStamp"/> can follow the id, and also counts in that length.
 /// Each can have an <see cref="AddedExpiry"/>.
 /// <para>
 /// Numbers are little-endian. The expiry stays readable, because compaction removes expired entries without their ids.
@@ -36,15 +37,20 @@ public readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = Ent
     /// <summary>Names the one of the <see cref="ValueSecrets"/> that the value needs; 0 for none.</summary>
     public uint SecretMark { get; private init; }
 
-    public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0 || SecretMark != 0;
+    /// <summary>A header that was read has them only after <see cref="WithStampOf"/>.</summary>
+    public OwnerStamp? Owners { get; private init; }
+
+    public bool NeedsVersion2 => Kind != EntryKind.Bytes || SealedIdBytes > 0 || SecretMark != 0 || OwnerBytes > 0;
+
+    private byte OwnerBytes { get; init; }
 
     private int MarkBytes => SecretMark == 0 ? 0 : sizeof(uint);
 
     /// <summary>The size of this header, with the sealed id.</summary>
-    public int Bytes => NeedsVersion2 ? SealedIdAt + MarkBytes + SealedIdBytes : Length;
+    public int Bytes => NeedsVersion2 ? SealedIdAt + MarkBytes + SealedIdBytes + OwnerBytes : Length;
 
     /// <summary>Where the sealed id lies in the entry.</summary>
-    public Range SealedId => (Bytes - SealedIdBytes)..Bytes;
+    public Range SealedId => (Bytes - OwnerBytes - SealedIdBytes)..(Bytes - OwnerBytes);
 
     /// <summary>The header for a put. The service's own entries are never listed, so they get no id.</summary>
     /// <param name="ids">Null to store no ids.</param>
@@ -92,7 +98,17 @@ public readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = Ent
             };
         }
 
-        return header.NeedsVersion2 && header.Kind <= EntryKind.PagedSortedSet && entry.Length >= header.Bytes;
+        if (!header.NeedsVersion2 || header.Kind > EntryKind.PagedSortedSet || entry.Length < header.Bytes)
+        {
+            return false;
+        }
+
+        if (OwnerStamp.BytesAtEndOf(entry[header.SealedId]) is > 0 and var ownerBytes)
+        {
+            header = header with { OwnerBytes = (byte)ownerBytes, SealedIdBytes = (ushort)(header.SealedIdBytes - ownerBytes) };
+        }
+
+        return true;
     }
 
     /// <param name="entry">The entry of this header, or its start.</param>
@@ -108,6 +124,7 @@ public readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = Ent
                 TtlSeconds = TtlSecondsIn(entry),
                 Slack = TtlStamp.ReadSlack(entry.Slice(Bytes, Cipher.NonceBytes)),
                 IsSession = TtlStamp.ShowsSession(entry.Slice(Bytes, Cipher.NonceBytes)),
+                Owners = OwnerBytes == 0 ? null : OwnerStamp.Read(entry[(Bytes - OwnerBytes)..Bytes]),
             };
 
     /// <summary>A key of almost 64 KiB leaves no room for the mark, and nobody can guess it.</summary>
@@ -116,6 +133,16 @@ public readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = Ent
         {
             SecretMark = SealedIdBytes <= ushort.MaxValue - sizeof(uint) ? mark : 0,
         };
+
+    /// <summary>A key of almost 64 KiB leaves no room for the stamp. Call this after <see cref="WithSecret"/>.</summary>
+    public EntryHeader WithOwners(OwnerStamp? owners) =>
+        owners is null || MarkBytes + SealedIdBytes + owners.Bytes > ushort.MaxValue
+            ? this
+            : this with
+            {
+                Owners = owners,
+                OwnerBytes = (byte)owners.Bytes,
+            };
 
     public bool IsExpired(long nowMs) => ExpiresAtMs != 0 && ExpiresAtMs <= nowMs;
 
@@ -131,12 +158,14 @@ public readonly record struct EntryHeader(long ExpiresAtMs, EntryKind Kind = Ent
         if (NeedsVersion2)
         {
             destination[Length] = (byte)Kind;
-            BinaryPrimitives.WriteUInt16LittleEndian(destination[(Length + 1)..], (ushort)(MarkBytes + SealedIdBytes));
+            BinaryPrimitives.WriteUInt16LittleEndian(destination[(Length + 1)..], (ushort)(Bytes - SealedIdAt));
         }
 
         if (SecretMark != 0)
         {
             BinaryPrimitives.WriteUInt32LittleEndian(destination[SealedIdAt..], SecretMark);
         }
+
+        Owners?.Write(destination[(Bytes - OwnerBytes)..Bytes]);
     }
 }

@@ -141,6 +141,7 @@ public readonly ref struct EntrySeal
         Secrets is { NoteOutdated: { } note }
         && Secrets.IsOutdated(header.SecretMark, header.IsSession)
         && Databases.DatabaseOf(key.Utf8.Span) is not null
+        && !StoredName.IsOne(key.Utf8.Span)
         && note(key, header.Kind, value);
 
     /// <summary>Returns no bytes if the secret of the header is missing.</summary>
@@ -172,7 +173,9 @@ public readonly ref struct EntrySeal
             TtlSeconds = old.TtlSeconds,
             Slack = old.Slack,
             IsSession = old.IsSession,
-        }.WithSecret(mark);
+        }
+            .WithSecret(mark)
+            .WithOwners(old.Owners);
         byte[] named = new byte[EntryBytes(length, header)];
         Span<byte> text = named.AsSpan(header.Bytes + NonceBytes, length);
         if (!TryDecrypt(entry, text))

@@ -56,7 +56,7 @@ public sealed class IdSeal(ReadOnlyMemory<byte> secret, ReadOnlyMemory<byte> pre
     /// <summary>Call this for each live entry that a read finds. Returns true if it has reported the key as unlisted.</summary>
     public bool NoteRead(in SessionKey key, ReadOnlySpan<byte> hash, ReadOnlySpan<byte> sealedId)
     {
-        if (Rules.NoteUnlisted is not { } note)
+        if (Rules.NoteUnlisted is not { } note || StoredName.IsOne(key.Utf8.Span))
         {
             return false;
         }

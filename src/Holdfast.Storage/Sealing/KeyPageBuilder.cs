@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Holdfast.Storage.Sealing;
 
 /// <summary>Collects one page of a list from live entries, in the order of their positions.</summary>
@@ -8,12 +6,11 @@ namespace Holdfast.Storage.Sealing;
 public sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int count)
 {
     private readonly List<(SessionKey Key, EntryKind Kind)> _keys = [];
-    private readonly List<ulong> _hashes = [];
+    private readonly List<StoredHead> _heads = [];
     private List<SessionKey>? _ofPrevious;
     private List<UnlistedEntry>? _withoutTtl;
     private List<(uint, UnlistedEntry)>? _locked;
     private List<(uint, SessionKey?)>? _ofOtherSecret;
-    private bool _hasSession;
     private int _unlisted;
     private long _last;
     private long _next;
@@ -31,11 +28,8 @@ public sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int count)
 
         _last = position;
         bool isRead = EntryHeader.TryRead(entry, out EntryHeader header);
-        _hashes.Add(BinaryPrimitives.ReadUInt64BigEndian(storedKey[^EntrySeal.NameBytes..]));
-
-        // The random nonce of an old entry can look like a stamp. Such an entry is still here only if it never expires.
-        _hasSession |=
-            isRead && header.WithStampOf(entry) is { IsSession: true } stamp && (endsAtMs != 0 || stamp.TtlSeconds == 0);
+        header = isRead ? header.WithStampOf(entry) : default;
+        _heads.Add(new(storedKey[^EntrySeal.NameBytes..].ToArray(), endsAtMs, header));
         if (isRead && secrets.Lacks(header.SecretMark))
         {
             (_locked ??= []).Add((header.SecretMark, new(storedKey.ToArray(), entry[..header.Bytes].ToArray())));
@@ -64,7 +58,7 @@ public sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int count)
             }
         }
 
-        if (isRead && secrets.IsOutdated(header.SecretMark, header.WithStampOf(entry).IsSession))
+        if (isRead && secrets.IsOutdated(header.SecretMark, header.IsSession))
         {
             (_ofOtherSecret ??= []).Add((header.SecretMark, _keys.Count > listed ? _keys[^1].Key : null));
         }
@@ -79,7 +73,6 @@ public sealed class KeyPageBuilder(IdSeal? ids, ValueSecrets secrets, int count)
             UnlistedWithoutTtl = _withoutTtl,
             Locked = _locked,
             OfOtherSecret = _ofOtherSecret,
-            Hashes = _hashes,
-            HasSession = _hasSession,
+            Heads = _heads,
         };
 }

@@ -10,10 +10,13 @@ using Holdfast.Watching.Stories;
 namespace Holdfast.Admin;
 
 /// <summary>The admin endpoints, one in each row. The server and the commands both use these rows.</summary>
-/// <remarks>A GET changes nothing, and works on the admin port too. A POST needs the Unix socket.</remarks>
+/// <remarks>A GET changes nothing, and works on the admin port too. A POST needs the Unix socket, or a token.</remarks>
 internal static class AdminApi
 {
     public const string ForceQuery = "?force=true";
+
+    /// <summary>The endpoints below this path check a token themselves, and so work on the admin port too.</summary>
+    public const string ForTokens = "/admin/users/";
 
     private const string AddressExample = """{"address": "10.0.0.1"}""";
 
@@ -46,6 +49,16 @@ internal static class AdminApi
     {
         Timeout = s_endless,
         IfStorageFails = "sessions may be left. Run the command again.",
+    };
+
+    public static readonly AdminCall<WhyRequest, SessionStory> PageWhy = new($"{ForTokens}why", """{"user": "17"}""")
+    {
+        IfStorageFails = "nothing is known of the user.",
+    };
+
+    public static readonly AdminCall<WhyRequest, EndStep> PageEnd = new($"{ForTokens}end", """{"user": "17"}""")
+    {
+        IfStorageFails = "sessions may be left. Try again.",
     };
 
     public static readonly AdminCall<EndAllRequest, EndAllRequest> EndAll = new(

@@ -69,6 +69,17 @@ internal sealed record AdminCall<TRequest, TAnswer>(string Path, string Example)
     public AdminEndpoint ServeByHand(Func<TRequest, HttpContext, Task> method) =>
         CreateEndpoint(async context => await method(await ReadAsync(context), context));
 
+    /// <summary>For a method that refuses a stranger before it reads the body.</summary>
+    public AdminEndpoint ServeAfter<TCaller>(
+        Func<HttpContext, Task<TCaller>> admit,
+        Func<TRequest, TCaller, CancellationToken, Task<TAnswer>> method
+    ) =>
+        CreateEndpoint(async context =>
+        {
+            var caller = await admit(context);
+            await AnswerAsync(context, await method(await ReadAsync(context), caller, context.RequestAborted));
+        });
+
     private async Task<TRequest> ReadAsync(HttpContext context)
     {
         try

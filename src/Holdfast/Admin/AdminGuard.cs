@@ -13,16 +13,18 @@ internal sealed class AdminGuard(string listenAddress, Func<HttpContext, bool> i
         endpoint with
         {
             HandleAsync = context =>
-                FindRefusal(context) is { } refusal
+                FindRefusal(context, checksToken: endpoint.Path.StartsWith(AdminApi.ForTokens, StringComparison.Ordinal))
+                    is { } refusal
                     ? new AdminProblem("Forbidden", StatusCodes.Status403Forbidden, refusal).SendAsync(context)
                     : endpoint.HandleAsync(context),
         };
 
-    private string? FindRefusal(HttpContext context) =>
+    private string? FindRefusal(HttpContext context, bool checksToken) =>
         isSocket(context) ? null
-        : !HttpMethods.IsGet(context.Request.Method)
+        : !checksToken && !HttpMethods.IsGet(context.Request.Method)
             ? "This port changes nothing. Use the Unix socket (admin.socket), as the command 'holdfast' does."
-        : CrossSiteGuard.HasOrigin(context.Request) ? "Web pages may not ask for this (the request has an Origin)."
+        : !checksToken && CrossSiteGuard.HasOrigin(context.Request)
+            ? "Web pages may not ask for this (the request has an Origin)."
         : !CrossSiteGuard.NamesLoopback(context.Request) && !IsOwnName(context)
             ? "The Host header must name this listener's own address or loopback."
         : null;

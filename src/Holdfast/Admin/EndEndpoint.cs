@@ -1,9 +1,12 @@
 using System.Text;
 using Holdfast.Frameworks;
 using Holdfast.Move;
+using Holdfast.Observing;
 using Holdfast.Storage;
 using Holdfast.Transactions;
 using Holdfast.Transactions.Ending;
+using Holdfast.Transactions.Indexing;
+using Holdfast.Users;
 using Holdfast.Watching;
 using Holdfast.Watching.Stories;
 
@@ -25,6 +28,9 @@ internal sealed partial class EndEndpoint(
     private readonly SessionEnder _ender = new(service);
     private long _examined;
     private long _matched;
+
+    /// <inheritdoc cref="UserQuestion.MayUse"/>
+    public Func<byte[], bool> MayUse { private get; init; } = static _ => true;
 
     /// <summary>Those that may have keys; at least one.</summary>
     /// <param name="named">Null for all.</param>
@@ -50,7 +56,8 @@ internal sealed partial class EndEndpoint(
             var databases = await ListDatabasesAsync(service, request.Database, cancellation);
             return await (
                 request.IsSearch ? SearchAsync(databases)
-                : request.User is { } user ? EndLoginsAsync(await LoginChoice.OfUserAsync(service, user, request.Site, databases))
+                : request.User is not null ? EndUserAsync()
+                : request.Before is { } before ? EndOlderAsync(before.ToUnixTimeMilliseconds(), databases)
                 : LoginKeys.FindInCookies(request.Key!) is [var place]
                     ? EndLoginsAsync(await LoginChoice.OfCookieAsync(service, place, databases))
                 : EndOneAsync(databases)
@@ -88,13 +95,78 @@ internal sealed partial class EndEndpoint(
         return CreateStep(searched: found.Count);
     }
 
-    private async Task<EndStep> EndLoginsAsync(LoginChoice choice)
+    private async Task<EndStep> EndUserAsync() =>
+        await UserChoice.FindAsync(service, request.Subject.Question with { MayUse = MayUse }, request.Site, cancellation) switch
+        {
+            UserChoice.OfPackage(var logins) => await EndLoginsAsync(logins),
+            UserChoice.OfIndex(var found) => await EndIndexedAsync(found),
+        };
+
+    private async Task<EndStep> EndIndexedAsync(UserSessions found)
     {
-        if (choice.Obstacle is { } obstacle)
+        var application = found.User!.Value.Application;
+        _matched = found.Live.Count();
+        if (request.Ends)
+        {
+            UserRequest<int> ending = new(service, async index =>
+            {
+                found = await index.FindAsync(application, request.User!);
+                return request.Erases
+                    ? index.Erase(found)
+                    : index.End(found, static _ => true, EndCause.Operator, Origins.OperatorByChoice);
+            });
+            _matched = await ending.AskAsync();
+            NoteEnded();
+        }
+
+        var gap = UserStory.DescribeGap(found) is { } sentence
+            ? $"{sentence} To search for the rest, use --attribute user=ID."
+            : null;
+        return CreateStep(searched: _matched) with { Application = $"{application}", Gap = gap };
+    }
+
+    private async Task<EndStep> EndOlderAsync(long beforeMs, int[] databases)
+    {
+        var (index, nowMs) = (service.UserIndex, service.Store.NowMs);
+        var obstacle =
+            beforeMs > nowMs + TimeSpan.MillisecondsPerMinute ? "The time after --before lies in the future. Check its time zone."
+            : index.Obstacle is { } rests ? $"Holdfast cannot tell how old a session is, because {rests.Explain("")}"
+            : !index.HasStamps ? "This storage cannot find old sessions. Use 'holdfast sessions end-all'."
+            : (await LoginChoice.OfUserAsync(service, userId: "any", siteName: null, databases)).HasSites
+                ? "Holdfast cannot find the old logins of Holdfast.AspNetCore. Name another application's --database, or use 'holdfast sessions end-all'."
+            : null;
+        if (obstacle is not null)
         {
             throw AdminException.BadRequest(obstacle);
         }
 
+        OldSessionEnder ender = new(index, beforeMs, cancellation);
+        await (request.Ends ? ender.NoteInIndexAsync() : Task.CompletedTask);
+        foreach (var database in databases)
+        {
+            _matched += await ender.RunAsync(database, request.Ends);
+        }
+
+        if (request.Ends)
+        {
+            NoteEnded();
+        }
+
+        var gap =
+            index.Head?.CompleteFromMs <= nowMs
+                ? null
+                : "Sessions that were not used since the upgrade or the move may be left. Only 'holdfast sessions end-all' is sure to end them.";
+        return CreateStep(searched: _matched) with { Gap = gap };
+    }
+
+    private void NoteEnded()
+    {
+        service.Keyspace?.Forget();
+        ChosenSessionsEnded(service.Logger, _matched);
+    }
+
+    private async Task<EndStep> EndLoginsAsync(LoginChoice choice)
+    {
         _matched = choice.Logins.Count(one => one.Login.ExpiresAtMs > service.Store.NowMs);
         if (request.Ends)
         {

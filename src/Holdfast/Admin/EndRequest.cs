@@ -17,10 +17,19 @@ internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix
     /// <summary>The <see cref="EndStep.Next"/> of the previous step.</summary>
     public SearchPosition? From { get; init; }
 
-    /// <summary>The id of a user of Holdfast.AspNetCore, in place of a key.</summary>
+    /// <summary>The id of a user, in place of a key.</summary>
     public string? User { get; init; }
 
     public string? Site { get; init; }
+
+    public string? Guard { get; init; }
+
+    /// <summary>With a user: true to also remove all that the index knows of that user.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Erases { get; init; }
+
+    /// <summary>In place of a key: all sessions that have begun before this time.</summary>
+    public DateTimeOffset? Before { get; init; }
 
     /// <summary><c>NAME=VALUE</c>.</summary>
     public string? Attribute { get; init; }
@@ -31,9 +40,22 @@ internal sealed record EndRequest(string? Key, string? KeyPrefix, string? Prefix
     [JsonIgnore]
     public bool ReadsValues => Containing is not null || Attribute is not null;
 
+    /// <summary>The same key or user.</summary>
+    [JsonIgnore]
+    public WhyRequest Subject =>
+        new(Key, KeyPrefix, Database)
+        {
+            User = User,
+            Site = Site,
+            Guard = Guard,
+        };
+
     public string? FindMistake(int databaseCount = Databases.MaxCount) =>
-        !IsSearch ? new WhyRequest(Key, KeyPrefix, Database) { User = User, Site = Site }.FindMistake(databaseCount)
-        : (User ?? Site) is not null ? "Give either a user or a search."
+        Erases && User is null ? "Give the id of a user after --user."
+        : Before is not null && (IsSearch || (Key ?? KeyPrefix ?? User ?? Site ?? Guard) is not null)
+            ? "Give --before alone, or with --database."
+        : !IsSearch && Before is null ? Subject.FindMistake(databaseCount)
+        : (User ?? Site ?? Guard) is not null ? "Give either a user or a search."
         : (Key ?? KeyPrefix) is not null ? "Give either a key or a search. For the prefix of one cookie's key, use --key-prefix."
         : Prefix is "" || Containing is [] ? "An empty text would match every session. For that, use 'holdfast sessions end-all'."
         : Attribute is not null && Containing is not null ? "Give either --attribute or --containing."
@@ -54,6 +76,12 @@ internal sealed record SearchPosition(int Database, long Cursor);
 /// <param name="StopsSaves">Whether a page that is under way can no longer save an ended session.</param>
 internal sealed record EndStep(long Searched, long Matched, long Unlisted, long Unreadable, SearchPosition? Next, bool StopsSaves)
 {
+    /// <summary>For a user of the index: the application that was chosen.</summary>
+    public string? Application { get; init; }
+
+    /// <summary>Why sessions may be left that the request has meant; null if none can be.</summary>
+    public string? Gap { get; init; }
+
     /// <summary>The keys that a search has taken for sessions.</summary>
     public long Examined { get; init; }
 

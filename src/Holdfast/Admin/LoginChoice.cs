@@ -12,6 +12,9 @@ internal sealed record LoginChoice(List<IndexedLogins> Indexes, string? Field = 
 {
     private const int MaxNamedSites = 10;
 
+    /// <summary>False if no site uses the package.</summary>
+    public bool HasSites { get; private init; } = true;
+
     public IEnumerable<(SessionKey Key, StoredLogin Login)> Logins =>
         from index in Indexes
         from login in index.Logins
@@ -46,9 +49,10 @@ internal sealed record LoginChoice(List<IndexedLogins> Indexes, string? Field = 
         return (used is [] ? named : used) switch
         {
             [var only] => new([.. only.DistinctBy(index => index.Key)]),
-            [] when all is [] => Refuse(
-                "No site uses Holdfast.AspNetCore here, or its package is still 0.6. For other sessions, give a cookie, or end them with --attribute user=ID."
-            ),
+            [] when all is [] => Refuse("No site uses Holdfast.AspNetCore here, or its package is still 0.6.") with
+            {
+                HasSites = false,
+            },
             [] => Refuse($"No site has this name. There are: {Describe(all)}."),
             var several when used is [] => Refuse(
                 $"This user has no login, and there are several sites: {Describe(several)}. Name one with --site and --database."

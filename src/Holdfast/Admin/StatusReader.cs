@@ -75,6 +75,7 @@ internal sealed class StatusReader(
             Sessions = count,
             Listing = names?.Report,
             Users = users,
+            UserIndex = UserIndexStatus.Describe(service.UserIndex, users.SessionKeys, service.Store.NowMs),
             Passwords = clients.ReadPasswords(),
             Ports = ReadPorts(),
             Move = move.IsShown ? move : null,

@@ -21,6 +21,7 @@ internal sealed class StatusReport(DateTimeOffset now)
     {
         AddHealth(status.Health, status.Summary).Line(status.Copies).Gap();
         AddUsers(status.Users, isLowerBound: false);
+        _report.Field("user index", status.UserIndex);
         AddHosts(status.Hosts);
         _report.Field("sessions", status.Sessions?.Summary);
         if (status.Embedded is { } disk)

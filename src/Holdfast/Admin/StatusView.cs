@@ -34,6 +34,9 @@ internal sealed record StatusView(StatusHealth Health, string Summary, bool MayH
 
     public UserReport? Users { get; init; }
 
+    /// <summary>Whether the index of users can answer, in sentences.</summary>
+    public string? UserIndex { get; init; }
+
     /// <summary>The lines of <c>redis.password_file</c>.</summary>
     public IReadOnlyList<Usage> Passwords { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Admin;
@@ -38,6 +39,11 @@ internal static partial class EndCommand
         "TEXT",
         @"Searches for all strings and hashes that contain this. Write a byte as \xHH. Needs listing."
     );
+    private static readonly Option<string?> s_before = Valued(
+        "--before",
+        "TIME",
+        "All sessions except those whose user has logged in since this time, such as 2027-01-08T14:30Z, or now."
+    );
     private static readonly Option<bool> s_ends = Flag(
         "--yes",
         "Ends the sessions, instead of only counting them. If they are many, a terminal still asks you to confirm."
@@ -46,11 +52,15 @@ internal static partial class EndCommand
     public static CommandRow Row =>
         new(
             "end",
-            "Ends one session, a user's sessions, or all that match a search.",
+            "Ends one session, a user's sessions, all older sessions, or all that match a search.",
             Reach.Socket,
-            [s_key, KeyPrefix, s_attribute, s_prefix, s_containing, User, Site, Database, s_ends],
+            [s_key, KeyPrefix, s_attribute, s_prefix, s_containing, User, Guard, Site, s_before, Database, s_ends],
             EndAsync
         );
+
+    /// <summary>The number of the sessions, and for a user of the index the application.</summary>
+    public static string Describe(EndStep total) =>
+        Sessions(total.Matched) + (total.Application is null ? "" : $" under the {total.Application}");
 
     /// <summary>Repeats a search until it finds no session. One pass can miss a session that gets a new id meanwhile.</summary>
     /// <returns>The result of all passes, and whether the last one still found sessions.</returns>
@@ -90,14 +100,16 @@ internal static partial class EndCommand
             Attribute = run.Get(s_attribute),
             User = run.Get(User),
             Site = run.Get(Site),
+            Guard = run.Get(Guard),
+            Before = run.Get(s_before) is { } time ? ParseTime(time) : null,
         };
-        if (request is { IsSearch: false, Key: null, User: null, Site: null })
+        if (request is { IsSearch: false, Key: null, User: null, Site: null, Guard: null, Before: null })
         {
             request = request with { Key = await ReadKeyAsync(run) };
         }
 
         CommandFailedException.ThrowIfAny(request.FindMistake());
-        if (request is { IsSearch: true, Ends: true } && run.Terminal.CanAsk)
+        if (request is { Ends: true } and ({ IsSearch: true } or { Before: not null }) && run.Terminal.CanAsk)
         {
             await ConfirmManyAsync(run, request, await SearchAsync(run, request with { Ends = false }));
         }
@@ -124,9 +136,10 @@ internal static partial class EndCommand
             return;
         }
 
-        var advice = request.ReadsValues ? "" : "To end only the session of one cookie, use --key-prefix instead.\n";
+        var advice =
+            request.ReadsValues || !request.IsSearch ? "" : "To end only the session of one cookie, use --key-prefix instead.\n";
         var question =
-            $"This ends {found.Matched:N0} sessions among {ListingFindings.Keys(found.Searched)}.\n{advice}"
+            $"This ends {found.Matched:N0} sessions{(request.IsSearch ? $" among {ListingFindings.Keys(found.Searched)}" : "")}.\n{advice}"
             + "Their users are logged out, and this cannot be undone.";
         try
         {
@@ -169,6 +182,7 @@ internal static partial class EndCommand
 
         string?[] gaps =
         [
+            total.Gap,
             mayHaveMissed
                 ? $"each of {MaxPasses} searches has found more sessions. Stop the user from logging in, and run the command again."
                 : null,
@@ -190,7 +204,9 @@ internal static partial class EndCommand
                 ? $"no key fits '{string.Join("' or '", unused)}' of sessions.frameworks. If that application has sessions, "
                     + "they may not have been searched: correct its prefix or database, or search them with --starting-with."
                 : null,
-            total.Matched > 0 ? null
+            total.Matched > 0 || request.Before is not null ? null
+            : total.Application is not null
+                ? "this user has no live session. 'holdfast sessions why' shows those that have ended."
             : request.Attribute is not null && total is { Searched: > 0, Examined: 0 }
                 ? "Holdfast has recognized no key as a session. Add --starting-with and the prefix of your sessions."
             : request.Attribute is not null
@@ -206,9 +222,33 @@ internal static partial class EndCommand
     }
 
     private static string Describe(EndRequest request, EndStep total) =>
-        $"{(request.Ends ? "ended" : "found")} {Sessions(total.Matched)}"
+        $"{(request.Ends ? "ended" : "found")} {Describe(total)}"
         + (request.IsSearch ? $" among {ListingFindings.Keys(total.Searched)}" : "")
         + (request.Attribute is null ? "" : $", {total.Examined:N0} of them with the form of a session");
+
+    /// <summary>A time without a zone would be a guess, and a wrong one leaves the leaked sessions of some hours alive.</summary>
+    private static DateTimeOffset ParseTime(string text)
+    {
+        string[] formats =
+        [
+            .. from day in (string[])["yyyy-MM-dd'T'", "yyyy-MM-dd "]
+            from time in (string[])["HH:mm", "HH:mm:ss.FFFFFFF"]
+            from zone in (string[])["'Z'", "zzz"]
+            select day + time + zone,
+        ];
+        return text == "now" ? TimeProvider.System.GetUtcNow()
+            : DateTimeOffset.TryParseExact(
+                text,
+                formats,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal,
+                out var parsed
+            )
+                ? parsed
+            : throw new CommandFailedException(
+                "--before needs 'now', or a time with its zone, such as 2027-01-08T14:30Z or 2027-01-08T15:30+01:00."
+            );
+    }
 
     private static string Sessions(long count) => $"{count:N0} {(count == 1 ? "session" : "sessions")}";
 

@@ -23,10 +23,16 @@ internal static class SessionsCommands
     };
 
     public static Option<string?> KeyPrefix { get; } =
-        Valued("--key-prefix", "TEXT", "If KEY is a cookie: your application's key prefix, unless it uses the default.");
+        Valued(
+            "--key-prefix",
+            "TEXT",
+            "Your application's key prefix: for a cookie unless it is the default, and for --user if several applications have users."
+        );
 
-    public static Option<string?> User { get; } =
-        Valued("--user", "ID", "All sessions of the user with this id, in a site with Holdfast.AspNetCore.");
+    public static Option<string?> User { get; } = Valued("--user", "ID", "All sessions of the user with this id.");
+
+    public static Option<string?> Guard { get; } =
+        Valued("--guard", "NAME", "For --user: the Laravel guard, Devise scope or Symfony firewall, unless it is the usual one.");
 
     public static Option<string?> Site { get; } =
         Valued(
@@ -57,9 +63,9 @@ internal static class SessionsCommands
             ),
             new(
                 "why",
-                "Says whether a session is live, or when and how it has ended.",
+                "Says whether a session is live, or when and how it has ended. With --user, it does so for each session of the last week.",
                 Reach.Socket,
-                [s_key, KeyPrefix, User, Site, Database, Json],
+                [s_key, KeyPrefix, User, Guard, Site, Database, Json],
                 WhyAsync
             ),
             new(
@@ -77,6 +83,13 @@ internal static class SessionsCommands
                 DropLockedAsync
             ),
             EndCommand.Row,
+            new(
+                "erase",
+                "Ends a user's sessions, and removes all that Holdfast knows of that user.",
+                Reach.Socket,
+                [User, KeyPrefix, Guard, Site, Database, Yes],
+                EraseAsync
+            ),
             new(
                 "end-all",
                 "Logs everybody out: removes all sessions from the storage, for all instances.",
@@ -127,9 +140,14 @@ internal static class SessionsCommands
 
     private static async Task WhyAsync(CommandRun run)
     {
-        var (user, site) = (run.Get(User), run.Get(Site));
-        var key = run.Get(s_key)?.TrimStart('\uFEFF') ?? ((user ?? site) is null ? await ReadKeyAsync(run) : null);
-        WhyRequest request = new(key, run.Get(KeyPrefix), run.Get(Database)) { User = user, Site = site };
+        var (user, site, guard) = (run.Get(User), run.Get(Site), run.Get(Guard));
+        var key = run.Get(s_key)?.TrimStart('\uFEFF') ?? ((user ?? site ?? guard) is null ? await ReadKeyAsync(run) : null);
+        WhyRequest request = new(key, run.Get(KeyPrefix), run.Get(Database))
+        {
+            User = user,
+            Site = site,
+            Guard = guard,
+        };
         CommandFailedException.ThrowIfAny(request.FindMistake());
         run.Show(await run.AskAsync(AdminApi.Why, request), LayOut);
     }
@@ -163,6 +181,30 @@ internal static class SessionsCommands
 
         async Task<string> SendAsync(bool preview) =>
             ListingFindings.Keys((await run.AskAsync(AdminApi.DropLocked, new(preview))).Keys);
+    }
+
+    private static async Task EraseAsync(CommandRun run)
+    {
+        EndRequest request = new(Key: null, run.Get(KeyPrefix), Prefix: null, Containing: null, run.Get(Database), Ends: false)
+        {
+            User = run.Get(User),
+            Site = run.Get(Site),
+            Guard = run.Get(Guard),
+            Erases = true,
+        };
+        CommandFailedException.ThrowIfAny(request.FindMistake());
+        await run.ConfirmAsync("nothing was erased", async () =>
+            $"This ends {EndCommand.Describe(await run.AskAsync(AdminApi.End, request))}, and erases the user's history. It cannot be undone."
+        );
+        var erased = await run.AskAsync(AdminApi.End, request with { Ends = true });
+        run.PrintDone("erased", $"the user, and ended {EndCommand.Describe(erased)}");
+        run.Print(
+            erased.Application is null
+                ? "A marker without the user's id stays, and keeps old cookies from logging in again."
+                : "The tombstones of these sessions stay for up to an hour. They have neither the user's id nor a value."
+        );
+        run.Print("Earlier backups still have the user's sessions, with their times and labels, until you delete those backups.");
+        CommandFailedException.ThrowIfAny(erased.Gap);
     }
 
     private static async Task EndAllAsync(CommandRun run)

@@ -62,6 +62,12 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
             }
         );
 
+    public static SettingOption UserAttribute { get; } =
+        new(
+            "sessions.user_attribute",
+            Valued("--user-attribute", "NAME", "The attribute of a session that has the user's id, if your own code stores it.")
+        );
+
     public static SettingOption To { get; } =
         new(
             "proxy.to",
@@ -73,7 +79,8 @@ internal sealed record SettingOption(string Path, Option<string?> Option)
         );
 
     /// <summary>The options of <c>serve</c>, <c>config check</c> and <c>config show</c>.</summary>
-    public static IReadOnlyList<SettingOption> All { get; } = [Port, Listen, Data, Postgres, Redis, Framework, Http, From];
+    public static IReadOnlyList<SettingOption> All { get; } =
+    [Port, Listen, Data, Postgres, Redis, Framework, UserAttribute, Http, From];
 
     /// <summary>The settings that a command line gives, as the loader of the configuration takes them.</summary>
     public static IReadOnlyList<(string Option, string Path, string Text)> Read(ParseResult parsed) =>

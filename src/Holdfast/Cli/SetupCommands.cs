@@ -42,7 +42,7 @@ internal static class SetupCommands
     private static readonly Argument<string> s_client = Required("NAME", "A name for the client, such as the application's.");
     private static readonly Option<string> s_rights = new("--rights")
     {
-        Description = "Any of read, write, delete, list and flush, with commas between.",
+        Description = "Any of read, write, delete, list, flush and users, with commas between.",
         HelpName = "RIGHTS",
         Required = true,
     };

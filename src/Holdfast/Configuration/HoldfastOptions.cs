@@ -32,6 +32,8 @@ internal sealed class HoldfastOptions
 
     public SessionKeyOptions SessionKeys { get; } = new();
 
+    public UserOptions UserIndex { get; } = new();
+
     public TimeSpan History = TimeSpan.FromHours(1);
     public MoveOptions Move { get; } = new();
     public ProxyOptions Proxy { get; } = new();
@@ -71,6 +73,7 @@ internal sealed class HoldfastOptions
     public SessionServiceOptions Sessions => new(Service, Limits, Redis, FinalLogout, History, SessionKeys)
     {
         StoreBytes = Storage.Engine == StorageEngine.Embedded ? Storage.Embedded.MaxBytes : 0,
+        Users = UserIndex,
     };
 
     public AccessOptions Access => new(AccessFile, Redis.Password, NeedsCertificate: Service.TlsClientCaPath is not null)

@@ -16,7 +16,7 @@ internal static class UnknownDirectives
         """.ReplaceLineEndings(" ").Split(' ');
 
     private static readonly string[] s_ownOptions =
-        "config container data framework from http listen listing postgres redis".Split(' ');
+        "config container data framework from http listen listing postgres redis user-attribute".Split(' ');
 
     /// <summary>Returns why Holdfast may not ignore the line, or null. The text never repeats the name, which may be a part of a password.</summary>
     public static string? FindObjection(RedisLine line) =>

@@ -88,13 +88,15 @@ internal sealed class HttpRoutes(Front front, Instance instance)
         KeyEndpoints keys = new(sessions, instance.Names, instance.Secrets, secretProblem);
         MaintenanceEndpoints maintenance = new(front.Depooling, front.Time, front.Logger);
         MoveEndpoints move = new(mover);
+        WhyEndpoint why = new(sessions, users);
         return
         [
             AdminApi.Status.Serve(request => status.ReadAsync(DescribeInstance(), request.HttpContext.RequestAborted)),
             AdminApi.Requests.Serve(DescribeRequests),
             AdminApi.CountSessions.Serve(_ => instance.Counter.CountAsync()),
-            AdminApi.Why.Serve(new WhyEndpoint(sessions, users).TellAsync),
-            AdminApi.End.Serve((request, token) => new EndEndpoint(sessions, users, mover, request, token).RunAsync()),
+            AdminApi.Why.Serve((request, token) => why.TellAsync(request, mayUse: static _ => true, token)),
+            AdminApi.End.Serve((request, token) => EndAsync(request, mayUse: static _ => true, token)),
+            .. new UserPageEndpoints(front.Access, why, EndAsync, front.Time, front.Logger).Create(),
             AdminApi.EndAll.Serve(request => new EndAllEndpoint(sessions, restored).EndAllAsync(request, mover.Describe())),
             AdminApi.ExpireUnlisted.Serve(request =>
                 keys.ExpireUnlistedAsync(request, (mover.SwitchedOut.IsCompleted ? instance.Store : mover.Store).Capabilities)
@@ -110,6 +112,9 @@ internal sealed class HttpRoutes(Front front, Instance instance)
             .. CoordinatorEndpoints.Create(front.Engine),
             .. PageEndpoints.Create(AdminApi.Status, instance.History, front.Host.Events, DescribeTables),
         ];
+
+        Task<EndStep> EndAsync(EndRequest request, Func<byte[], bool> mayUse, CancellationToken token) =>
+            new EndEndpoint(sessions, users, mover, request, token) { MayUse = mayUse }.RunAsync();
     }
 
     private Report DescribeTables()

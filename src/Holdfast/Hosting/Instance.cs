@@ -9,6 +9,7 @@ using Holdfast.Protocols.Redis.Clients;
 using Holdfast.Protocols.Redis.Proxies;
 using Holdfast.Storage;
 using Holdfast.Transactions;
+using Holdfast.Users;
 using Holdfast.Watching;
 
 namespace Holdfast.Hosting;
@@ -127,6 +128,8 @@ internal sealed class Instance : IDisposable
         host.Run("connections", Doors.RedisConnections.WatchAsync);
         host.Run("logouts", Doors.RedisServer.LeftLogouts.RunAsync);
         host.Repeat("tombstones", second, sessions.Tombstones.Unsaved.SaveAsync);
+        host.Run("user index", new IndexUpkeep(sessions.UserIndex, _front.Time).RunAsync);
+        host.Run("user index gaps", new CompletenessWatch(sessions.UserIndex, _front.Time).RunAsync);
         host.Run(sessions.Broker.Loops());
         host.Run(Users.Loops());
         host.Run(Peers?.Loops() ?? []);

@@ -21,6 +21,8 @@ internal static class OwnRow
         "sessions.final_logout_prefixes",
         "sessions.frameworks",
         "sessions.history",
+        "sessions.max_per_user",
+        "sessions.user_attribute",
         "default_ttl",
         "redis.default_ttl",
         "redis.databases",
@@ -54,7 +56,12 @@ internal static class OwnRow
             DigestSettings(options)
         )
         {
-            Formats = [.. InstanceRow.OwnFormats, .. InstanceRow.FormatsOf(secrets?.Marks ?? [])],
+            Formats =
+            [
+                .. InstanceRow.OwnFormats,
+                .. options.Sessions.IndexesUsers ? [InstanceRow.UsersFormat] : Array.Empty<string>(),
+                .. InstanceRow.FormatsOf(secrets?.Marks ?? []),
+            ],
         };
     }
 

@@ -13,6 +13,11 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
         IKeyListing,
         IHighDatabases
 {
+    private static readonly Limitation s_noUserIndex = new(
+        "the index of users rests during a move",
+        "Finish the move, or search with 'holdfast sessions end --attribute user=ID'."
+    );
+
     private readonly TaskCompletionSource _hasRoute = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IRoute? _route;
     private volatile Capabilities? _whileForwarding;
@@ -53,7 +58,11 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
     public bool CanList => store.Capabilities.Listing is { CanList: true };
 
     private Capabilities WithoutMove =>
-        field ??= store.Capabilities with { Listing = store.Capabilities.Listing is null ? null : this };
+        field ??= store.Capabilities with
+        {
+            WhyUnsupported = (key, need) => WhyNoUserIndex(need) ?? store.WhyUnsupported(key, need),
+            Listing = store.Capabilities.Listing is null ? null : this,
+        };
 
     /// <summary>Listing and counting follow the route. The operations that are left out would miss the other store's entries.</summary>
     private Capabilities DuringMove =>
@@ -155,8 +164,12 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
 
         // A store that cannot list database 0 only searches the others, and that search knows nothing of the old store.
         var asked = need == Need.WholeDatabase ? Databases.KeyOf(0, default) : key;
-        return store.WhyUnsupported(asked, need) ?? _route?.WhyUnsupported(key, need);
+        return WhyNoUserIndex(need) ?? store.WhyUnsupported(asked, need) ?? _route?.WhyUnsupported(key, need);
     }
+
+    /// <summary>The index ends a session by its stored name, which the other store does not know. A copy there would stay valid.</summary>
+    private Limitation? WhyNoUserIndex(Need need) =>
+        need == Need.UserIndex && _route is not (null or DirectRoute) ? s_noUserIndex : null;
 
     private ValueTask<EntryResult> ReadOnRouteAsync(SessionKey key, CancellationToken cancellationToken) =>
         RunAsync(route => route.ReadAsync(key, cancellationToken), EntryResult.Failed);
@@ -176,7 +189,13 @@ internal sealed class MovingStore(IEntryStore store, OldStore? old, int database
     private Change Detach(Change change) =>
         change with
         {
-            Basis = change.Basis with { Value = (change.Basis.Value as RemoteEntry)! },
+            Basis = change.Basis with
+            {
+                Value =
+                    change is { Kind: ChangeKind.Renew, Owners: not null, Basis.Value: BytesValue kept } && _route is DirectRoute
+                        ? kept // PostgreSQL seals these bytes again with the new stamp
+                        : (change.Basis.Value as RemoteEntry)!,
+            },
             Condition =
                 change.Kind == ChangeKind.Renew && !store.Supports(change.Key, Need.Conditions)
                     ? Condition.Present

@@ -18,6 +18,9 @@ internal sealed partial class Browser : IDisposable
     /// <summary>The server of the next page. Cookies go to every port.</summary>
     public Uri Application { get; set; }
 
+    /// <summary>Who logs in.</summary>
+    public string Name { get; set; } = "ada";
+
     /// <summary>Gives each further request a connection of its own.</summary>
     public void DisableKeepAlive() => _http.DefaultRequestHeaders.ConnectionClose = true;
 
@@ -42,7 +45,7 @@ internal sealed partial class Browser : IDisposable
     /// <returns>The page that follows, as <see cref="LoadAsync"/>.</returns>
     public async Task<string> PressAsync(string button)
     {
-        using FormUrlEncodedContent form = new(button == "login" ? [new("user", "ada")] : Array.Empty<KeyValuePair<string, string>>());
+        using FormUrlEncodedContent form = new(button == "login" ? [new("user", Name)] : Array.Empty<KeyValuePair<string, string>>());
         return await ReadAsync(await _http.PostAsync(new Uri(Application, button), form));
     }
 

@@ -16,6 +16,9 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>Two instances on PostgreSQL, behind the proxy.</summary>
     public const string Postgres = "postgres";
 
+    /// <summary>Two instances on the lab's Cassandra, behind the proxy.</summary>
+    public const string Cassandra = "cassandra";
+
     /// <summary>The real Redis.</summary>
     public const string Redis = "redis";
 
@@ -27,11 +30,12 @@ internal sealed class Site : IAsyncDisposable
     public IStore Store { get; }
 
     /// <param name="name">The application's name in the game day.</param>
-    /// <param name="storage"><see cref="Embedded"/>, <see cref="Postgres"/> or <see cref="Redis"/>.</param>
-    public static async Task<Site> StartAsync(string name, string storage)
+    /// <param name="storage">One of the constants of this class.</param>
+    /// <param name="settings">For each instance.</param>
+    public static async Task<Site> StartAsync(string name, string storage, string settings = "")
     {
         var framework = Framework.Named(name);
-        Site site = new(await framework.Create(new Uri("redis://127.0.0.1:0")), CreateStore(storage));
+        Site site = new(await framework.Create(new Uri("redis://127.0.0.1:0")), CreateStore(storage, settings));
         try
         {
             await site.StartAsync(framework.Setup);
@@ -81,11 +85,12 @@ internal sealed class Site : IAsyncDisposable
         await Store.DisposeAsync();
     }
 
-    private static IStore CreateStore(string storage) =>
+    public static IStore CreateStore(string storage, string settings) =>
         storage switch
         {
-            Embedded => new ProxiedInstances(new OneDisk()),
-            Postgres => new ProxiedInstances(new RoutedPostgres()),
+            Embedded => new ProxiedInstances(new OneDisk(), settings),
+            Postgres => new ProxiedInstances(new RoutedPostgres(), settings),
+            Cassandra => new ProxiedInstances(new LabCassandra(), settings),
             Redis => new RedisServer(),
             _ => throw new ArgumentOutOfRangeException(nameof(storage)),
         };
@@ -96,7 +101,7 @@ internal sealed class Site : IAsyncDisposable
         await Store.AfterLoginsAsync(); // until the proxy uses all instances
         _gate.Start();
         (_application.Store, _application.Setup, _application.Workers) = (Store.Redis, setup, 3);
-        _application.Variables = [("GATE", $"{((IPEndPoint)_gate.LocalEndpoint).Port}")];
+        _application.Variables = [("GATE", $"{((IPEndPoint)_gate.LocalEndpoint).Port}"), ("USERS_BY_NAME", "1")];
         await _application.StartAsync();
     }
 }

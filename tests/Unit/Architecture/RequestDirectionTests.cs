@@ -9,7 +9,14 @@ public sealed partial class RequestDirectionTests
     private const string Folder = "src/Holdfast.Core/Transactions/";
 
     /// <summary>These start requests, so they stand above the runner. A request itself carries the state of all parts.</summary>
-    private static readonly string[] s_callers = ["SessionService.cs", "SingleRequest", "Ending/", "Request.cs"];
+    private static readonly string[] s_callers =
+    [
+        "SessionService.cs",
+        "SingleRequest",
+        "UserRequest.cs",
+        "Ending/",
+        "Request.cs",
+    ];
 
     [Theory]
     [InlineData("Requests/", "SessionService", "Transaction", "KeySlot", "Committing/", "Running/")]

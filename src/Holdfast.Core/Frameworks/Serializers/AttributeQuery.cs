@@ -41,10 +41,10 @@ public sealed record AttributeQuery(string Name, string Value)
             IdSearch search = new(attribute, Value, walk);
             foreach (var section in format.Sections)
             {
-                walk.Find(session, $"{section}.{attribute.Name}", search.Judge);
+                walk.Find(session, $"{section}.{attribute.Name}", search.Judge, attribute.EndsInHash);
             }
 
-            walk.Find(session, attribute.Name, search.Judge);
+            walk.Find(session, attribute.Name, search.Judge, attribute.EndsInHash);
             return search;
         }
     }
@@ -78,7 +78,7 @@ public sealed record AttributeQuery(string Name, string Value)
                 walk.Find(found, path, _compare ??= Compare);
             }
 
-            if (_ids == idsBefore && !attribute.IsOfOtherUsers && found.Kind != ItemKind.Null)
+            if (_ids == idsBefore && attribute is { IsOfOtherUsers: false, IsOfRealUser: false } && found.Kind != ItemKind.Null)
             {
                 Fit = Highest(Fit, Fit.Unknown);
             }

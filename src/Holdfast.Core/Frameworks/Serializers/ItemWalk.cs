@@ -18,13 +18,20 @@ internal sealed class ItemWalk(int paths)
     private readonly Item _hidden = Item.Opaque();
     private long _allowedSteps = LeastSteps;
     private int _steps;
+    private bool _starIsHash;
 
     /// <summary>True if the walk has passed a limit. It then finds nothing more, and may have missed items.</summary>
     public bool HasGivenUp { get; private set; }
 
     /// <summary>Visits the items at the end of a path, and an opaque one for each part that may hide it.</summary>
     /// <param name="path">Names with dots between them. A star at the end of a part stands for any rest of a name.</param>
-    public void Find(Item start, string path, Action<Item> visit) => Find(start, path, visit, depth: 0);
+    /// <param name="starIsHash">True if that rest has only hexadecimal digits.</param>
+    public void Find(Item start, string path, Action<Item> visit, bool starIsHash = false)
+    {
+        (var outer, _starIsHash) = (_starIsHash, starIsHash); // a visitor may begin another walk
+        Find(start, path.AsSpan(), visit, depth: 0);
+        _starIsHash = outer;
+    }
 
     private void Find(Item owner, ReadOnlySpan<char> path, Action<Item> visit, int depth)
     {
@@ -66,10 +73,13 @@ internal sealed class ItemWalk(int paths)
     }
 
     /// <summary>Returns false unless a path begins with a name. The name itself may have dots.</summary>
-    private static bool TrySkipName(string name, ReadOnlySpan<char> path, int star, out ReadOnlySpan<char> rest)
+    private bool TrySkipName(string name, ReadOnlySpan<char> path, int star, out ReadOnlySpan<char> rest)
     {
         var length =
-            star >= 0 && name.AsSpan().StartsWith(path[..star]) ? star + 1
+            star >= 0
+            && name.AsSpan().StartsWith(path[..star])
+            && !(_starIsHash && name.AsSpan(star).ContainsAnyExcept(IdForm.HexLetters))
+                ? star + 1
             : path.StartsWith(name) ? name.Length
             : -1;
         var isFollowedByDot = length > 0 && length < path.Length && path[length] == '.';

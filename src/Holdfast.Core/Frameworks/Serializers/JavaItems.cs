@@ -68,7 +68,7 @@ internal sealed class JavaItems(ByteReader reader)
                 if (type.WritesOwnData)
                 {
                     owner.Kind = ItemKind.Opaque;
-                    SkipAnnotation();
+                    ReadAnnotation(owner);
                 }
 
                 return owner;
@@ -136,13 +136,14 @@ internal sealed class JavaItems(ByteReader reader)
             _ = type.Fields[^1].Type is 'L' or '[' ? ReadItem() : null; // the name of the field's class
         }
 
-        SkipAnnotation();
+        ReadAnnotation(owner: null);
         type.Parent = ReadClass();
         return type;
     }
 
-    /// <summary>Its objects must be read, because they take handles.</summary>
-    private void SkipAnnotation()
+    /// <summary>Reads what a class has written itself, such as the elements of a list. Its objects take handles.</summary>
+    /// <param name="owner">Gets the objects as further members; null to drop them.</param>
+    private void ReadAnnotation(Item? owner)
     {
         while (!reader.TrySkip([(byte)Code.EndBlockData]))
         {
@@ -152,7 +153,8 @@ internal sealed class JavaItems(ByteReader reader)
             }
             else
             {
-                ReadItem();
+                var item = ReadItem();
+                owner?.Append(item);
             }
         }
     }

@@ -1,31 +1,68 @@
 namespace Holdfast.Frameworks.Serializers;
 
-/// <summary>Finds the user in the place where a framework keeps it.</summary>
+/// <summary>A user who is logged in to a session.</summary>
+/// <param name="Guard">Empty for the framework's usual login. Otherwise the name of the guard, scope or firewall, such as <c>admin</c>.</param>
+public readonly record struct Login(string Guard, string Id)
+{
+    public override string ToString() => "(login)";
+}
+
+/// <summary>Finds the users in the places where a framework keeps them.</summary>
 internal static class LoginAttributes
 {
-    /// <summary>Returns null for a guest. The login of another guard or scope does not count.</summary>
-    public static string? FindUser(Item session, string[] sections, IdAttribute[] logins)
+    /// <summary>Returns the first id in each attribute, in the order of the attributes. A guest has none.</summary>
+    public static List<Login> Find(Item session, string[] sections, IdAttribute[] attributes)
     {
-        ItemWalk walk = new(paths: logins.Length * (sections.Length + 1));
-        List<Item> found = [];
-        foreach (var login in logins.Where(login => !login.IsOfOtherUsers))
+        ItemWalk walk = new(paths: attributes.Length * (sections.Length + 1));
+        List<Login> logins = [];
+        List<Item> containers = [.. sections.Select(session.MemberOrNull).OfType<Item>(), session];
+        List<Item> usual = [];
+        foreach (var attribute in attributes)
         {
-            foreach (var path in sections.Select(section => $"{section}.{login.Name}").Append(login.Name))
+            if (attribute.GuardIn is { } guardIn)
             {
-                walk.Find(session, path, attribute => AddIds(attribute, login));
+                foreach (var (name, value) in containers.SelectMany(container => container.Members))
+                {
+                    if (!usual.Contains(value) && guardIn(name) is [_, ..] guard && FindId(walk, [value], attribute) is { } other)
+                    {
+                        logins.Add(new(guard, other));
+                    }
+                }
+
+                continue;
+            }
+
+            List<Item> found = [];
+            containers.ForEach(container => walk.Find(container, attribute.Name, found.Add, attribute.EndsInHash));
+            usual.AddRange(found);
+            if (FindId(walk, found, attribute) is { } id && !logins.Contains(new("", id)))
+            {
+                logins.Add(new("", id));
             }
         }
 
-        // MediaWiki and Moodle give each guest the id 0.
-        return found.Find(id => id is { Kind: ItemKind.Text, Text: not ("" or "0") })?.Text;
+        return logins;
+    }
 
-        void AddIds(Item attribute, IdAttribute login)
+    private static string? FindId(ItemWalk walk, List<Item> values, IdAttribute attribute)
+    {
+        List<Item> ids = [];
+        foreach (var value in values)
         {
-            found.Add(attribute);
-            foreach (var path in login.IdPaths is [] ? ["id"] : login.IdPaths)
+            ids.Add(value);
+            foreach (
+                var path in value.Kind == ItemKind.Text ? []
+                : attribute.IdPaths is [] ? ["id"]
+                : attribute.IdPaths
+            )
             {
-                walk.Find(attribute, path, found.Add);
+                walk.Find(value, path, ids.Add);
             }
         }
+
+        // MediaWiki and Moodle give each guest the id 0. A number in an ISession is also read as text, which then has a NUL.
+        return ids.Find(id =>
+            id is { Kind: ItemKind.Text, Text: not (null or "" or "0") } && !id.Text.Contains('\0', StringComparison.Ordinal)
+        )?.Text;
     }
 }

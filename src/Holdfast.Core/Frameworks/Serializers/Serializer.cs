@@ -8,6 +8,9 @@ namespace Holdfast.Frameworks.Serializers;
 /// <param name="Read">Returns null if the value begins as another format does. It throws a <see cref="FormatException"/> if it cannot go on.</param>
 public sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
 {
+    /// <summary>Whether it also reads compressed sessions.</summary>
+    public bool Inflates { get; private init; }
+
     public static Serializer Json { get; } = new("JSON", JsonItems.Read);
 
     public static Serializer Php { get; } = new("PHP's `serialize`", PhpItems.Read);
@@ -16,7 +19,8 @@ public sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
 
     public static Serializer Marshal { get; } = new("Marshal", MarshalItems.Read);
 
-    public static Serializer RailsCache { get; } = new("Marshal, also compressed", MarshalItems.ReadCacheEntry);
+    public static Serializer RailsCache { get; } =
+        new("Marshal, also compressed", MarshalItems.ReadCacheEntry) { Inflates = true };
 
     public static Serializer Java { get; } = new("Java's serialization", JavaItems.Read);
 
@@ -39,14 +43,17 @@ public sealed record Serializer(string Name, Func<ByteReader, Item?> Read)
 
     /// <summary>Magento's handler puts <c>:gz:</c> before a compressed session.</summary>
     public static Serializer Magento { get; } =
-        new("PHP's `serialize`, also with gzip", reader => ReadPhp(reader, isCompressed: reader.TrySkip(":gz:"u8)));
+        new("PHP's `serialize`, also with gzip", reader => ReadPhp(reader, isCompressed: reader.TrySkip(":gz:"u8)))
+        {
+            Inflates = true,
+        };
 
     /// <summary>phpredis serializes the text of Moodle's session once more.</summary>
     public static Serializer Moodle { get; } = new("PHP's `serialize`, also with gzip", reader =>
         {
             ByteReader text = new(PhpItems.ReadString(reader), reader);
             return ReadPhp(text, isCompressed: text.Rest.StartsWith(ByteReader.GzipStart));
-        });
+        }) { Inflates = true };
 
     /// <summary>Returns null unless all of the value has this format, and the budget suffices to read it.</summary>
     /// <param name="outer">The reader of the value that contains this one. Without it, the value gets its own budget.</param>

@@ -8,7 +8,16 @@ namespace Holdfast.Frameworks.Serializers;
 public sealed record IdAttribute(string Name, params string[] IdPaths)
 {
     /// <summary>True for the login of another table, such as that of admins. The same id may be another person there.</summary>
-    public bool IsOfOtherUsers { get; init; }
+    public bool IsOfOtherUsers => GuardIn is not null;
+
+    /// <summary>For such a login: finds the name of its guard, scope or firewall in the name of the attribute. It returns null for none.</summary>
+    public Func<string, string?>? GuardIn { get; init; }
+
+    /// <summary>True if the star in <see cref="Name"/> stands only for hexadecimal digits.</summary>
+    public bool EndsInHash { get; init; }
+
+    /// <summary>True if it has the real user while somebody acts as another one. Most sessions then have no id in it.</summary>
+    public bool IsOfRealUser { get; init; }
 }
 
 /// <summary>How a framework stores the attributes of a session.</summary>
@@ -31,6 +40,9 @@ public sealed class SessionFormat(params Serializer[] serializers)
 
     /// <summary>Where the framework, or its usual library for logins, keeps the user. Empty if each application chooses.</summary>
     public IdAttribute[] Logins { get; init; } = [];
+
+    /// <summary>Whether the name of an attribute can be missing from the stored bytes.</summary>
+    public bool MayBeCompressed { get; } = Array.Exists(serializers, serializer => serializer.Inflates);
 
     /// <summary>Returns an opaque item if no serializer can read the session within the key's <see cref="ReadBudget"/>.</summary>
     public Item Read(ReadOnlyMemory<byte> value) =>

@@ -16,16 +16,30 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
     private readonly bool _needsCommit = plan.NeedsCommit;
 
-    private bool OnlyRemoves => Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks);
+    /// <summary>On a full disk, the sessions that the index ends are deleted first without its records, and then without their tombstones.</summary>
+    private bool _omitsIndexRecords;
+    private bool _omitsIndexTombstones;
 
-    private bool LeavesTombstones => Array.Exists(Guards, static guard => guard.Leaves is not null);
+    private bool OnlyRemoves =>
+        Array.TrueForAll(Slots, static slot => !slot.Stores || slot.OnlyShrinks)
+        && (IndexChanges is not { IsDemanded: true } || Request.Transaction.Changes < Changes.Writes);
+
+    private bool LeavesTombstones =>
+        Array.Exists(Guards, static guard => guard.Leaves is not null)
+        || (IndexChanges is { IsDemanded: true } && !_omitsIndexTombstones);
 
     private bool SavesSession { get; } = Array.Exists(plan.Guards, IsOfSessionSave);
 
     protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
     {
         Ended = SavesSession ? Tombstones.Ended : Ended;
-        return afterConflict || OnlyRemoves || UnsentRecords is not null || LeavesTombstones || !Ended.IsEmpty
+        return
+            afterConflict
+            || OnlyRemoves
+            || UnsentRecords is not null
+            || LeavesTombstones
+            || !Ended.IsEmpty
+            || IndexChanges is not null
             ? SendWithCareAsync(afterConflict)
             : Request.Calls.CommitAsync(ListChanges(records: null));
     }
@@ -45,6 +59,12 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
         }
 
         var result = await Request.Calls.CommitAsync(ListChanges(UnsentRecords));
+        if (result is { Status: StoreStatus.OutOfSpace, Resolve: null } && IndexChanges is { IsDemanded: false } logins)
+        {
+            logins.GiveUp();
+            result = await Request.Calls.CommitAsync(ListChanges(UnsentRecords));
+        }
+
         if (result.Status == StoreStatus.OutOfSpace && OnlyRemoves)
         {
             return await SendOnFullDiskAsync(result);
@@ -61,7 +81,9 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
     private async ValueTask<WriteResult> SendOnFullDiskAsync(WriteResult refusal)
     {
         var hadTombstones = LeavesTombstones;
-        var freesSpace = Flushed.Length > 0 || Array.Exists(Slots, static slot => slot.Change != ChangeKind.Check);
+        _omitsIndexRecords = true;
+        var freesSpace =
+            Flushed.Length > 0 || IndexChanges is not null || Array.Exists(Slots, static slot => slot.Change != ChangeKind.Check);
         var result = Array.Exists(receipts, receipt => !freesSpace || receipt.Value.Length > MaxReceiptBytesInReserve)
             ? refusal
             : await SendWithoutAsync(guard => guard.Leaves is not (null or TombstoneKind.Final));
@@ -73,7 +95,7 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
 
         if (result is { Status: StoreStatus.OutOfSpace } && LeavesTombstones)
         {
-            refusal = result.Resolve is null ? refusal : result;
+            (refusal, _omitsIndexTombstones) = (result.Resolve is null ? refusal : result, true);
             result = await SendWithoutAsync(guard => guard.Leaves is not null);
         }
 
@@ -123,6 +145,20 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
         if (Request.Transaction.UsedPages is { } pages)
         {
             changes = [.. changes, .. pages.ListChanges(Slots)];
+        }
+
+        if (IndexChanges?.Complete() is { } edit)
+        {
+            // The session's own guard can have the same tombstone, and a commit has one change for each key.
+            var tombstones = _omitsIndexTombstones ? [] : edit.ListTombstones().ToList();
+            var stale = tombstones.Select(put => put.Key).ToHashSet();
+            changes =
+            [
+                .. changes.Where(change => !stale.Contains(change.Key)),
+                .. _omitsIndexRecords ? [] : edit.ListRecordChanges().Concat(edit.ListHistory()),
+                .. tombstones,
+                .. edit.ListDeletes(),
+            ];
         }
 
         if (changes.Length > 0)

@@ -1,5 +1,6 @@
 using Holdfast.Frameworks;
 using Holdfast.Storage;
+using Holdfast.Transactions.Indexing;
 using Holdfast.Transactions.Logouts;
 using Holdfast.Transactions.Requests;
 
@@ -26,6 +27,9 @@ public abstract class Commit(Request request, in CommitPlan plan)
     protected IEntryStore Store => request.Gate.Store;
 
     protected Tombstones Tombstones => request.Transaction.Tombstones;
+
+    /// <summary>Null unless the commit has something to do for the index of users.</summary>
+    protected IndexChanges? IndexChanges => request.Transaction.UsedIndexChanges is { IsNeeded: true } changes ? changes : null;
 
     /// <summary>Whether each request uses one key. A batch may assume so, because it is split before anything is dropped.</summary>
     private bool HasSeparateKeys => request.IsBatch || Slots.Length + Flushed.Length == 1;

@@ -1,5 +1,6 @@
 using Holdfast.Operations;
 using Holdfast.Storage;
+using Holdfast.Transactions.Indexing;
 using Holdfast.Transactions.Logouts;
 
 namespace Holdfast.Transactions.Committing;
@@ -15,9 +16,62 @@ namespace Holdfast.Transactions.Committing;
 /// </remarks>
 internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Commit(request, plan)
 {
+    /// <summary>After so many, a login goes on without its row.</summary>
+    private const int RetriesOfIndex = 4;
+
     private bool IsFinalLogout => Array.Exists(Guards, guard => guard.Leaves == TombstoneKind.Final);
 
-    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict)
+    protected override ValueTask<WriteResult> SendChangesAsync(bool afterConflict) =>
+        IndexChanges is { } index ? SendIndexFirstAsync(index) : SendSlotsAsync();
+
+    /// <summary>A row without its session does no harm, so the index goes first. Each of its records can be written twice.</summary>
+    private async ValueTask<WriteResult> SendIndexFirstAsync(IndexChanges index)
+    {
+        var edit = index.Complete();
+        foreach (var change in edit.ListRecordChanges().Where(change => change.Kind != ChangeKind.Check))
+        {
+            var result = await Request.Calls.CommitAsync([change]) with { Resolve = null };
+            if (
+                result.IsConflict()
+                || (result.IsOutage() && index.IsDemanded)
+                || (result.Status != StoreStatus.Ok && Slots is [] && !edit.ListDeletes().Any())
+            )
+            {
+                return result;
+            }
+
+            // Logins of one user compete for the record, and Cassandra can answer the loser with a timeout.
+            if (result.IsOutage() && Request.Conflicts < RetriesOfIndex)
+            {
+                return WriteResult.Exists;
+            }
+
+            if (result.Status != StoreStatus.Ok)
+            {
+                index.GiveUp();
+                break;
+            }
+        }
+
+        // As for any logout, the tombstones come before the deletes, and a full disk does not stop the deletes.
+        UnsentRecords = [.. UnsentRecords ?? [], .. edit.ListHistory()];
+        foreach (var change in edit.ListTombstones().Concat(edit.ListDeletes()))
+        {
+            var result = await Request.Calls.CommitAsync([change]) with { Resolve = null };
+            if (
+                index.IsDemanded
+                && result.Status != StoreStatus.Ok
+                && (result.Status, change.Kind) != (StoreStatus.OutOfSpace, ChangeKind.Put)
+            )
+            {
+                return result;
+            }
+        }
+
+        return Slots is [] ? WriteResult.Ok : await SendSlotsAsync();
+    }
+
+    private ValueTask<WriteResult> SendSlotsAsync()
     {
         foreach (var slot in Slots)
         {

@@ -5,7 +5,7 @@ using Holdfast.Storage;
 
 namespace Holdfast.Transactions.Logouts;
 
-/// <summary>The keys that one <c>sessions end-all</c> has removed from one database. It stands for a final tombstone of each.</summary>
+/// <summary>The keys that one <c>sessions end-all</c> or <c>sessions end --before</c> has removed from one database. It stands for a final tombstone of each.</summary>
 /// <remarks>
 /// The store knows only hashes of the keys, so no tombstone can be written under a key's own name. The list has the first eight bytes of
 /// each hash, in ascending order and big-endian. It is stored in pages, and this record says where each page begins.
@@ -18,8 +18,15 @@ public sealed record EndedList(long Id, int Database, long AtMs, long EndsAtMs, 
     private const int KeysPerCall = 8 * KeysPerPage;
 
     /// <summary>Walks a database, and stores the pages. Returns null if it is empty, or if its store cannot tell the hashes.</summary>
+    /// <param name="choose">Returns those of some entries that belong on the list, in their order. Null for all.</param>
     /// <exception cref="StoreFailedException">The storage has failed, or is full.</exception>
-    public static async Task<EndedList?> WriteAsync(IEntryStore store, IKeyListing listing, int database, TimeSpan ttl)
+    public static async Task<EndedList?> WriteAsync(
+        IEntryStore store,
+        IKeyListing listing,
+        int database,
+        TimeSpan ttl,
+        Func<IReadOnlyList<StoredHead>, Task<IEnumerable<StoredHead>>>? choose = null
+    )
     {
         var id = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
         EndedList list = new(id, database, AtMs: 0, store.NowMs + (long)ttl.TotalMilliseconds, []);
@@ -30,7 +37,11 @@ public sealed record EndedList(long Id, int Database, long AtMs, long EndsAtMs, 
             var listed = await listing.ListAsync(database, cursor, KeysPerCall, CancellationToken.None);
             listed.Result.ThrowIfFailed();
             List<Change> puts = [];
-            foreach (var page in (listed.Hashes ?? []).Chunk(KeysPerPage))
+            foreach (
+                var page in (choose is null ? listed.Heads ?? [] : await choose(listed.Heads ?? []))
+                    .Select(head => head.Hash)
+                    .Chunk(KeysPerPage)
+            )
             {
                 puts.Add(OwnRecord.Put(list.KeyOfPage(starts.Count), Encode(page), list.EndsAtMs));
                 starts.Add(page[0]);
@@ -41,7 +52,7 @@ public sealed record EndedList(long Id, int Database, long AtMs, long EndsAtMs, 
                 (await new RecordStore(store).CommitAsync([.. puts], CancellationToken.None)).ThrowIfFailed();
             }
 
-            cursor = listed.Hashes is null ? 0 : listed.Cursor;
+            cursor = listed.Heads is null ? 0 : listed.Cursor;
         } while (cursor != 0);
 
         return starts.Count == 0 ? null : list with { PageStarts = [.. starts] };

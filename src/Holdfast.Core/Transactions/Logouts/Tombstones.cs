@@ -92,6 +92,12 @@ public sealed class Tombstones
     /// <summary>0.4.0 takes any entry under this key for a final tombstone. So other tombstones have keys of their own.</summary>
     public static SessionKey FinalKeyOf(in SessionKey key) => HashedKeyOf(RecordFamilies.FinalTombstone, key);
 
+    /// <summary>The same from the session's <see cref="DigestOf"/>, which does not reveal its id.</summary>
+    public static SessionKey FinalKeyOf(byte[] digest) => RecordFamilies.FinalTombstone.KeyOf(Convert.ToHexStringLower(digest));
+
+    public static byte[] DigestOf(in SessionKey key) =>
+        Convert.FromHexString(FinalKeyOf(key).Utf8.Span[RecordFamilies.FinalTombstone.Prefix.Length..]);
+
     public static Change FinalPutOf(SessionKey key, Tombstone tombstone, long expiresAtMs) =>
         new(ChangeKind.Put, key) { Value = tombstone.Encode(), EndsAtMs = expiresAtMs };
 

@@ -15,8 +15,13 @@ public sealed class Committer(Watches watches, IUserObserver users)
     );
 
     /// <summary>Returns null if the attempt needs a commit. That is then ready in <see cref="Request.Commit"/>.</summary>
-    public ValueTask<Attempt?> EndAsync(Request request) =>
-        request.Transaction.Broker.Events.Classes.SendsExpired ? SendExpiredEventsFirstAsync(request) : FollowPlanAsync(request);
+    public ValueTask<Attempt?> EndAsync(Request request)
+    {
+        var stamping = request.Transaction.StampSessionsAsync();
+        return stamping.IsCompletedSuccessfully && !request.Transaction.Broker.Events.Classes.SendsExpired
+            ? FollowPlanAsync(request)
+            : FollowPlanLaterAsync(request, stamping);
+    }
 
     /// <summary>Turns the store's answer to the commit into the result of the attempt.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -61,9 +66,14 @@ public sealed class Committer(Watches watches, IUserObserver users)
         request.Transaction.UsedPages?.NoteCommitted(request.Plan.Slots);
     }
 
-    private async ValueTask<Attempt?> SendExpiredEventsFirstAsync(Request request)
+    private async ValueTask<Attempt?> FollowPlanLaterAsync(Request request, ValueTask stamping)
     {
-        await request.Transaction.Outbox.SendExpiredEventsAsync();
+        await stamping;
+        if (request.Transaction.Broker.Events.Classes.SendsExpired)
+        {
+            await request.Transaction.Outbox.SendExpiredEventsAsync();
+        }
+
         return await FollowPlanAsync(request);
     }
 

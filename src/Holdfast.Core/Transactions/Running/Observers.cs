@@ -58,6 +58,7 @@ public sealed class Observers(
                 CountPrefix(slot, transaction.NowMs);
             }
 
+            transaction.NoteUsesInIndex();
             request.Commit?.UnsentRecords?.ForEach(users.AddRecord);
             if (transaction.Flushes is { } flushes)
             {

@@ -153,7 +153,9 @@ internal sealed class PatternWatch : IAsyncDisposable
     private Placement Place(SessionKey key, PatternView? view)
     {
         int? database = Databases.DatabaseOf(key.Utf8.Span);
-        if (database is null || view is { HasTables: false })
+        bool isOfUsers =
+            database is null && (RecordFamilies.UserSessions.Contains(key) || RecordFamilies.UserIndexHead.Contains(key));
+        if ((database is null && !isOfUsers) || view is { HasTables: false })
         {
             return Placement.Plain;
         }

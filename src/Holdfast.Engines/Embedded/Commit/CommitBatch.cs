@@ -29,6 +29,13 @@ internal sealed class CommitBatch(
     private readonly List<Renewal> _replaced = [];
     private readonly AbsentFences _absent = new();
 
+    /// <summary>The entries that this batch has deleted by their <see cref="StoredName"/>, as they were before the batch.</summary>
+    private readonly Dictionary<SessionKey, EntryState> _deletedByName = [];
+
+    /// <summary>The keys of clients in <see cref="_entries"/> by their stored names. It is filled only for a delete by such a name.</summary>
+    private readonly Dictionary<SessionKey, SessionKey> _keysByName = [];
+    private readonly HashSet<SessionKey> _keysWithName = [];
+
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
     private bool _addsExpiry;
 
@@ -64,7 +71,7 @@ internal sealed class CommitBatch(
             return error.ToResult();
         }
 
-        bool staysInMemory = OnlyRenewsInMemory(request.Changes, nowMs);
+        bool staysInMemory = OnlyRenewsInMemory(request.Changes, nowMs), knowsNames = false;
         foreach (ref readonly Change change in request.Changes)
         {
             switch (change.Kind)
@@ -82,6 +89,10 @@ internal sealed class CommitBatch(
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _, _):
                     PutWithSlack(change, earlier.Kind, value!.Value, earlier, isImmutable: !isWritten, nowMs);
+                    break;
+                case ChangeKind.Delete when StoredName.IsOne(change.Key.Utf8.Span):
+                    knowsNames = knowsNames || LearnNames(request);
+                    DeleteByName(change.Key);
                     break;
                 case ChangeKind.Delete when !IsNowhere(change):
                     Delete(change.Key);
@@ -103,7 +114,7 @@ internal sealed class CommitBatch(
             if (renewal.StoredEndMs > nowMs && Find(renewal.Key, needsValue: true) is { } found && found.State.Renewal == renewal)
             {
                 EntryHeader old = found.State.Header;
-                EntryHeader header = EntryHeader.For(renewal.Key, old.Kind, renewal.EndsAtMs, seal).WithSecret(old.SecretMark);
+                EntryHeader header = EntryHeader.For(renewal.Key, old.Kind, renewal.EndsAtMs, seal).WithSecret(old.SecretMark).WithOwners(old.Owners);
                 Put(renewal.Key, header with { TtlSeconds = old.TtlSeconds, Slack = renewal.Slack, IsSession = old.IsSession }, found.Value!.Value);
             }
         }
@@ -168,6 +179,9 @@ internal sealed class CommitBatch(
         _entries.Clear();
         _changed.Clear();
         _flushed.Clear();
+        _deletedByName.Clear();
+        _keysByName.Clear();
+        _keysWithName.Clear();
         _frozen.Clear();
         _replaced.Clear();
         _addsExpiry = false;
@@ -176,9 +190,13 @@ internal sealed class CommitBatch(
 
     private void Publish()
     {
-        if (HasFlush || _addsExpiry)
+        if (HasFlush || _addsExpiry || (_deletedByName.Count > 0 && _deletedByName.Values.Any(old => old != EntryState.Absent && old.Header.Owners is null)))
         {
             cache.BeginFlush();
+        }
+        else if (_deletedByName.Count > 0)
+        {
+            cache.BeginDeletes([.. _deletedByName.Values.Select(old => old.WriteId)]);
         }
 
         foreach (SessionKey key in _changed)
@@ -223,6 +241,11 @@ internal sealed class CommitBatch(
     {
         foreach (ref readonly Change change in request.Changes)
         {
+            if (StoredName.IsOne(change.Key.Utf8.Span))
+            {
+                Find(change.Key, needsValue: false);
+            }
+
             bool hasNoLaterTombstone = change.IgnoresUpToMs > 0 && change.IgnoresUpToMs >= LastTombstoneEndMs;
             if (change.Condition == Condition.Always || hasNoLaterTombstone || FinalTombstones.Satisfies(change, nowMs) || _absent.Satisfies(change))
             {
@@ -285,7 +308,8 @@ internal sealed class CommitBatch(
             return known;
         }
 
-        if (_flushed.Contains(new KeyRange(Databases.DatabaseOf(id.Utf8.Span))))
+        int? database = Databases.DatabaseOf(id.Utf8.Span);
+        if (_flushed.Contains(new KeyRange(database)) || (_deletedByName.Count > 0 && database is not null && _deletedByName.ContainsKey(StoredName.KeyOf(id))))
         {
             return new(EntryState.Absent, null);
         }
@@ -311,8 +335,8 @@ internal sealed class CommitBatch(
             ValueBytes: pinned.Bytes.IsEmpty ? 0 : EntryKey.ValueLength(pinned.Bytes));
     }
 
-    private EntryHeader HeaderOf(in Change change, EntryKind kind, long endsAtMs, bool needsSecret, long nowMs) =>
-        EntryHeader.For(change.Key, kind, endsAtMs, seal).WithSecret(needsSecret ? Secrets.SealingMark : 0)
+    private EntryHeader HeaderOf(in Change change, EntryKind kind, long endsAtMs, bool needsSecret, long nowMs, EntryState? earlier = null) =>
+        EntryHeader.For(change.Key, kind, endsAtMs, seal).WithSecret(needsSecret ? Secrets.SealingMark : 0).WithOwners(change.Owners ?? earlier?.Header.Owners)
             with { TtlSeconds = change.TtlSecondsAt(nowMs), Slack = change.Slack, IsSession = change.IsSession };
 
     private EntryState Put(SessionKey id, EntryHeader header, in ReadOnlySequence<byte> value)
@@ -336,7 +360,7 @@ internal sealed class CommitBatch(
         Invariant.Check(storedEndMs >= endsAtMs); // a crash must not end a session early
         SlackState slackOnDisk = storedEndMs > endsAtMs ? SlackState.Granted : change.Slack;
         (bool needsSecret, bool isSession) = (change.NeedsSecret || earlier is { Header.SecretMark: not 0 }, change.IsSession || earlier is { Header.IsSession: true });
-        EntryState state = PutAndCache(id, HeaderOf(change, kind, storedEndMs, needsSecret, nowMs) with { Slack = slackOnDisk, IsSession = isSession }, value, isImmutable);
+        EntryState state = PutAndCache(id, HeaderOf(change, kind, storedEndMs, needsSecret, nowMs, earlier) with { Slack = slackOnDisk, IsSession = isSession }, value, isImmutable);
         if (endsAtMs > nowMs)
         {
             Renewal renewal = new(new SessionKey(id.Utf8.ToArray()), state.WriteId, earlier?.Version ?? state.WriteId, storedEndMs, endsAtMs)
@@ -358,6 +382,31 @@ internal sealed class CommitBatch(
         EntryKey key = new(id.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]);
         Records.Add(JournalRecord.Create(recent.Active, JournalRecordKind.Delete, key.Stored));
         Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
+    }
+
+    /// <summary>Hashes each key that the batch or the request uses, once. Returns true.</summary>
+    private bool LearnNames(WriteRequest request)
+    {
+        foreach (SessionKey key in _entries.Keys.Concat(request.Changes.ToArray().Select(change => change.Key)))
+        {
+            if (Databases.DatabaseOf(key.Utf8.Span) is not null && !StoredName.IsOne(key.Utf8.Span) && _keysWithName.Add(key))
+            {
+                _keysByName[StoredName.KeyOf(key)] = key;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>The batch and the cache know entries by their ids. So they must also forget the entry under its id.</summary>
+    private void DeleteByName(SessionKey name)
+    {
+        _deletedByName.TryAdd(name, _entries.TryGetValue(name, out Known old) ? old.State : EntryState.Absent);
+        Delete(name);
+        if (_keysByName.TryGetValue(name, out SessionKey id))
+        {
+            Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
+        }
     }
 
     private void Flush(KeyRange range)

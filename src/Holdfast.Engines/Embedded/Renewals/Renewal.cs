@@ -134,6 +134,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
             && isNear
             && (nowMs <= ChangesUntilMs || end == _endsAtMs)
             && change.Slack == Slack
+            && change.Owners is null
             && change.Accepts(version, _endsAtMs);
     }
 }

@@ -172,6 +172,11 @@ internal sealed class StoreRepair : IDisposable
             Removed = SessionRemoval.RemoveWhere(database, IsEnded, cancellationToken);
         }
 
+        if (_logouts is not null)
+        {
+            ForgetIndexOfUsers(database);
+        }
+
         owners.Apply(database, cancellationToken);
         using Journal journal = Journal.Empty(
             new(Path.Combine(target, DataDirectory.JournalName)),
@@ -179,6 +184,14 @@ internal sealed class StoreRepair : IDisposable
         );
         journal.Restart(database);
         new FormatFile(target).Write(FormatFile.Newest);
+    }
+
+    /// <summary>A rescued session may have lost its row. Without the head of the index, each session enters again at its next use.</summary>
+    private static void ForgetIndexOfUsers(RocksDatabase database)
+    {
+        using WriteBatch batch = new();
+        batch.Delete(new EntryKey(RecordFamilies.UserIndexHead.Key.Utf8.Span, new byte[EntryKey.DigestBytes]).Stored);
+        database.Write(batch);
     }
 
     private bool IsEnded(ReadOnlySpan<byte> key, ReadOnlySpan<byte> entry) =>

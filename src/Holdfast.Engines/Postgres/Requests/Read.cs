@@ -125,6 +125,7 @@ internal sealed class Read : PostgresRequest<Snapshot>
             Slack = header.Slack,
             MayBeLost = MayBeLost,
             HasSecret = header.SecretMark != 0,
+            Owners = header.Owners,
         };
         byte[]? value = _wantsValue(index, length) ? GC.AllocateUninitializedArray<byte>(length) : null;
         if (value is not null && !seal.TryDecrypt(entry, value))

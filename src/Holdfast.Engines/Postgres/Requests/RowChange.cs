@@ -70,12 +70,13 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
         EntrySeal seal = EntrySeal.Of(change.Key.Utf8.Span, stackalloc byte[SHA512.HashSizeInBytes], secrets);
         bool needsSecret = change.Kind == ChangeKind.Renew ? change.Basis.HasSecret : change.NeedsSecret;
         uint mark = needsSecret ? secrets?.SealingMark ?? 0 : 0;
+        OwnerStamp? owners = change.Kind == ChangeKind.Renew ? change.Owners ?? change.Basis.Owners : change.Owners;
         byte[] entry = [];
         int ttlSeconds = change.TtlSecondsAt(nowMs);
         if (ValueToSeal(change, ttlSeconds) is var (kind, value))
         {
             // The header has no end, because its tag would cover it. A renewal then writes only its column.
-            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids).WithSecret(mark) with
+            EntryHeader header = EntryHeader.For(change.Key, kind, endsAtMs: 0, ids).WithSecret(mark).WithOwners(owners) with
             {
                 TtlSeconds = ttlSeconds,
                 Slack = change.Slack,
@@ -101,6 +102,7 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
                     TtlSeconds = TtlStamp.Round(ttlSeconds),
                     Slack = change.Slack,
                     HasSecret = needsSecret,
+                    Owners = owners,
                 }
                 : null,
         };
@@ -136,5 +138,6 @@ internal sealed record RowChange(ChangeKind Kind, byte[] Key, Condition Conditio
     /// <summary>A large value keeps an outdated TTL. Its state of slack must be right, and changes at most twice.</summary>
     private static bool NeedsNewStamp(in Change renewal, int ttlSeconds) =>
         renewal.Slack != renewal.Basis.Slack
+        || renewal.Owners is not null
         || (renewal.Basis.Value.Length <= MaxRewrittenBytes && TtlStamp.Round(ttlSeconds) != renewal.Basis.TtlSeconds);
 }

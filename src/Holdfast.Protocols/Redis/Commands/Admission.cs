@@ -84,7 +84,10 @@ internal static class Admission
         }
 
         var firstArgument = call.Arguments.Count > 1 ? call.Arguments.WordAt(1) : null;
-        if (ExportCommands.Include(command) || !rules.Allows(command.Name, firstArgument, command.Subcommands is not null))
+        var isAllowed = command.RuledAs is { } ruledAs
+            ? rules.Allows(ruledAs(call.Arguments), firstArgument: null, hasSubcommands: false)
+            : rules.Allows(command.Name, firstArgument, command.Subcommands is not null);
+        if (ExportCommands.Include(command) || !isAllowed)
         {
             throw Probes.Quieten(Errors.ForbiddenCommand(caller, command), call.Arguments);
         }

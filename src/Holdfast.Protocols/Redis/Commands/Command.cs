@@ -49,6 +49,12 @@ public sealed record Command(
     /// <summary>An operation whose rights the caller needs too, although the command does not perform it.</summary>
     public Operation NeedsRightsOf { get; init; }
 
+    /// <summary>For a command that no <c>redis.conf</c> can name: the command of Redis whose rules hold for it.</summary>
+    public Func<Arguments, string>? RuledAs { get; init; }
+
+    /// <summary>For <c>COMMAND DOCS</c>; null for a command that the manual of Redis describes.</summary>
+    public string? Summary { get; init; }
+
     /// <summary>The position in <see cref="CommandTable.All"/>.</summary>
     public int Index { get; init; }
 

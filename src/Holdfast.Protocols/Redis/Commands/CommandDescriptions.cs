@@ -73,7 +73,7 @@ internal static class CommandDescriptions
         foreach (var command in NamedBy(call).OfType<Command>().DistinctBy(command => command.Index))
         {
             var family = CommandTable.Families.First(family => family.Rows.Any(row => row.Name == command.Name)).Name;
-            var summary = $"See https://redis.io/commands/{command.Name.ToLowerInvariant()}";
+            var summary = command.Summary ?? $"See https://redis.io/commands/{command.Name.ToLowerInvariant()}";
             entries.Add(NameOf(command));
             entries.Add(Map(("summary", Reply.String(summary)), ("group", Reply.String(family))));
         }

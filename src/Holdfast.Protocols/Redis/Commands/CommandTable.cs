@@ -19,6 +19,7 @@ public static class CommandTable
         ("lists", ListCommands.Rows),
         ("sorted sets", [.. SortedSetCommands.Rows, .. SortedSetRangeCommands.Rows, .. SortedSetAlgebraCommands.Rows]),
         ("databases", DatabaseCommands.Rows),
+        ("users", UserCommands.Rows),
         ("transactions", TransactionCommands.Rows),
         ("scripts", ScriptCommands.Rows),
         ("publish and subscribe", MessageCommands.Rows),

@@ -78,6 +78,27 @@ internal sealed class KeyHistory(IEntryStore store, TimeSpan retention, TimeProv
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async Task<KeyRecord?[]> ReadAsync(IEnumerable<SessionKey> keys, RecordKind kind, CancellationToken cancellationToken)
     {
+        if (kind != RecordKind.Deleted || !store.Traits.KeepsOwners)
+        {
+            return await ReadPlacesAsync(keys, kind, cancellationToken);
+        }
+
+        // The index of users knows a session only by its stored name, and so records its delete under that name.
+        var both = keys.SelectMany(key =>
+            (SessionKey[])[key, Databases.DatabaseOf(key.Utf8.Span) is null ? key : StoredName.KeyOf(key)]
+        );
+        return
+        [
+            .. (await ReadPlacesAsync(both, kind, cancellationToken)).Chunk(2).Select(pair => pair.MaxBy(record => record?.AtMs)),
+        ];
+    }
+
+    private async Task<KeyRecord?[]> ReadPlacesAsync(
+        IEnumerable<SessionKey> keys,
+        RecordKind kind,
+        CancellationToken cancellationToken
+    )
+    {
         SessionKey[] places = [.. keys.Select(key => PlaceOf(key, kind))];
         if (places.Length == 0 || (kind == RecordKind.Expired && store.Traits.ExpiresUnseen))
         {

@@ -4,7 +4,8 @@ using Holdfast.Admin;
 namespace Holdfast.Acceptance.GameDay.Stores;
 
 /// <summary>Instances behind <c>holdfast proxy</c>. Nothing holds their ports.</summary>
-internal sealed class ProxiedInstances(IStorage storage) : IStore
+/// <param name="moreSettings">For each instance.</param>
+internal sealed class ProxiedInstances(IStorage storage, string moreSettings = "") : IStore
 {
     private ProxyProcess? _proxy;
 
@@ -18,7 +19,10 @@ internal sealed class ProxiedInstances(IStorage storage) : IStore
 
     public async Task StartAsync()
     {
-        Instances = [.. (await storage.StartAsync()).Select(settings => new Instance(settings, holdsPorts: false))];
+        Instances =
+        [
+            .. (await storage.StartAsync()).Select(settings => new Instance($"{settings}\n{moreSettings}", holdsPorts: false)),
+        ];
         await Task.WhenAll(Instances.Select(instance => instance.StartAsync()));
         _proxy = await ProxyProcess.StartAsync(Instances.Select(instance => new Uri($"redis://127.0.0.1:{instance.RedisPort}")));
     }

@@ -10,7 +10,7 @@ public sealed class CommandLinePageTests
     [Fact]
     public void The_JSON_of_sessions_why_has_the_fields_that_the_page_names() =>
         Assert.Equal(
-            "by database endedAt expiresAt failedAt notes otherDatabases state summary ttlSeconds".Split(' '),
+            "by database endedAt expiresAt failedAt isComplete notes otherDatabases sessions state summary ttlSeconds".Split(' '),
             Holdfast.Admin.AdminJson.Default.SessionStory.Properties.Select(field => field.Name).Order(StringComparer.Ordinal)
         );
 
@@ -51,6 +51,7 @@ public sealed class CommandLinePageTests
             or logs a key or a value. It can report a TTL above 34 minutes with an error of up to 2 %.
             With `--json`, the answer can have these fields, and leaves out those without a value, except lists: `state`, `summary`, `notes`, `database`,
             `otherDatabases`, `expiresAt`, `endedAt`, `ttlSeconds`, `by` and `failedAt`.
+            With `--user`, it can also have `isComplete` and `sessions`. Each session has `handle`, `summary`, `label`, `startedAt`, `lastUsedAt`, `expiresAt`, `endedAt` and `endedBy`.
 
             `holdfast top --json` prints the counters since the server's start, and the top prefixes and writers of the last minute. It then exits.
 

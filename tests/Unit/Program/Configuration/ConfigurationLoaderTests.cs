@@ -79,7 +79,8 @@ public sealed class ConfigurationLoaderTests
                     or "sessions.frameworks" or "sessions.key_prefixes" or "sessions.key_databases"
                     or "sessions.final_logout_prefixes" or "backup.at" or "move.from" or "cassandra.atomic_keys" or "readiness.advertise_url" or "proxy.to" or "proxy.tls.server_name"
                     or "redis.tls_port" or "redis.sentinel_tls_port" or "http.tls_port" or "proxy.metrics_port" or "postgres.standby_reads"
-                    or "redis.sentinel_port" or "redis.sentinel_announce" or "redis.notify_keyspace_events" or "redis.allow_flush" or "http.enabled"));
+                    or "redis.sentinel_port" or "redis.sentinel_announce" or "redis.notify_keyspace_events" or "redis.allow_flush" or "http.enabled"
+                    or "sessions.user_index" or "sessions.user_attribute"));
 
             Assert.Equal(!isFreeText, problems.Any(problem => problem.StartsWith($"{setting.Variable}: {setting.Path}: ", StringComparison.Ordinal) && !problem.Contains("given without", StringComparison.Ordinal)));
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Storage;
+using Holdfast.Testing.Users;
 using Holdfast.Tests.Access;
 using Holdfast.Tests.Redis;
 using Microsoft.Extensions.Time.Testing;
@@ -116,6 +117,15 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         {
             await Eventually.TrueAsync(async () => (await _server.SendAsync("GET", path)).Status == 200, "ready");
             return code == "200" ? await _server.SendAsync("GET", path) : await UnreadyAsync();
+        }
+
+        if (path.StartsWith("/users/", StringComparison.Ordinal))
+        {
+            await using var other = await EmbeddedServer.StartAsync();
+            await using var client = await other.ConnectAsync();
+            var key = await client.LogInAsync("17", "laptop");
+            var query = code switch { "400" => "?unknown=1", "404" => "?current=missing", _ => $"?current={key}" };
+            return await RawClient.SendOnceAsync(other.Server.Address, method.ToUpperInvariant(), path.Replace("{user}", "17") + query, method == "put" ? [65] : null);
         }
 
         if (code == "401")

@@ -40,6 +40,25 @@ public sealed class TableRepairTests : IDisposable
         Assert.InRange(await CountLostAsync(), 1, blocks * PerBlock);
     }
 
+    [Fact]
+    [Trait(TestRun.Trait, TestRun.Ci)]
+    public async Task After_a_loss_the_index_of_users_begins_again()
+    {
+        await FillAsync();
+        await using (var before = _folder.Open())
+        {
+            before.HoldCompactions();
+            await before.Commit(Put(RecordFamilies.UserIndexHead.Key, "head"));
+            Assert.Equal("head", await before.Text(RecordFamilies.UserIndexHead.Key));
+        }
+
+        Spoil(Largest, 20_000, 1, withZeros: false);
+        _folder.Repair();
+
+        await using var store = _folder.Open();
+        Assert.Null(await store.Text(RecordFamilies.UserIndexHead.Key));
+    }
+
     [Theory]
     [InlineData("footer")]
     [InlineData("index")]

@@ -1,0 +1,112 @@
+using Holdfast.Observing;
+using Holdfast.Records;
+using Holdfast.Storage;
+using Holdfast.Transactions.Logouts;
+using Holdfast.Users;
+
+namespace Holdfast.Transactions.Ending;
+
+/// <summary>Ends each session that is not known to have begun at a given time or later. It needs no listing, but a store with stamps.</summary>
+/// <remarks>
+/// It walks a database twice. The first walk stores an <see cref="EndedList"/>, so that no page can save those sessions again. The second
+/// one deletes them. Each method throws a <see cref="StoreFailedException"/> if the storage fails.
+/// </remarks>
+public sealed class OldSessionEnder(UserIndex index, long beforeMs, CancellationToken cancellationToken)
+{
+    private const int EntriesPerPage = 1000;
+    private const int SessionsPerCommit = 50;
+
+    private readonly RecordStore _records = new(index.Store);
+
+    private IKeyListing Listing => index.Store.Capabilities.Listing!;
+
+    /// <summary>Returns the number of those sessions.</summary>
+    /// <param name="ends">False only to count them.</param>
+    public async Task<long> RunAsync(int database, bool ends)
+    {
+        if (ends)
+        {
+            await StopSavesAsync(database);
+        }
+
+        var (cursor, count) = (0L, 0L);
+        do
+        {
+            var page = await Listing.ListAsync(database, cursor, EntriesPerPage, cancellationToken);
+            page.Result.ThrowIfFailed();
+            foreach (var some in (await ChooseAsync(page.Heads ?? [])).Chunk(SessionsPerCommit))
+            {
+                await (ends ? DeleteAsync([.. some.Select(head => StoredName.KeyOf(database, head.Name))]) : Task.CompletedTask);
+                count += some.Length;
+            }
+
+            cursor = page.Cursor;
+        } while (cursor != 0);
+
+        return count;
+    }
+
+    /// <summary>Lets <c>holdfast sessions why</c> name this as the cause. Call it before the first session ends.</summary>
+    public Task NoteInIndexAsync() =>
+        _records.UpdateAsync<bool>(
+            IndexHead.Key,
+            stored =>
+                stored.Bytes is not null && IndexHead.Decode(stored.Bytes) is { } head
+                    ? (true, stored.Replace((head with { BulkEndMs = _records.NowMs }).Encode(), endsAtMs: 0))
+                    : (false, null),
+            cancellationToken
+        );
+
+    private async Task StopSavesAsync(int database)
+    {
+        var final = index.Tombstones.Final;
+        if (!final.IsOn || await EndedList.WriteAsync(index.Store, Listing, database, final.Ttl, ChooseAsync) is not { } list)
+        {
+            return;
+        }
+
+        Change put;
+        do
+        {
+            put = (await EndedLists.ReadAsync(key => new(_records.ReadAsync(key, cancellationToken)))).Add(
+                [list],
+                _records.NowMs
+            );
+        } while (!await _records.TryCommitAsync([put], cancellationToken));
+    }
+
+    /// <summary>Only the index knows when a session has begun, and it has no guests.</summary>
+    private async Task<IEnumerable<StoredHead>> ChooseAsync(IReadOnlyList<StoredHead> heads)
+    {
+        List<StoredHead> old = [];
+        foreach (var some in heads.Where(head => head.IsSession || head.Header.Owners is not null).Chunk(SessionsPerCommit))
+        {
+            var owners = some.SelectMany(head => head.Header.Owners?.Owners ?? []).Distinct().ToList();
+            var stored = owners is [] ? [] : await _records.ReadAsync(owners.ConvertAll(UserRecord.KeyOf), cancellationToken);
+            var rows = owners
+                .Zip(stored)
+                .ToDictionary(one => one.First, one => one.Second.Bytes is { } bytes ? UserRecord.Decode(bytes)?.Rows : null);
+            old.AddRange(some.Where(head => head.Header.Owners?.Owners.All(owner => IsNew(rows[owner], head)) is not true));
+        }
+
+        return old;
+    }
+
+    private bool IsNew(IEnumerable<IndexedSession>? rows, StoredHead head) =>
+        rows?.LastOrDefault(row => row.Name.SequenceEqual(head.Name)) is { HasEnteredAtLogin: true } last
+        && last.EnteredMs >= beforeMs;
+
+    /// <summary>The records keep the alarm quiet. A full disk has no room for them, and must not stop the deletes.</summary>
+    private async Task DeleteAsync(SessionKey[] names)
+    {
+        var deletes = Array.ConvertAll(names, name => new Change(ChangeKind.Delete, name));
+        KeyRecord record = new(RecordKind.Deleted, _records.NowMs) { By = Origins.OperatorByChoice, Keys = 1 };
+        var result = await _records.CommitAsync(
+            [.. deletes, .. names.Select(name => index.History.PutOf(name, record))],
+            cancellationToken
+        );
+        (
+            result.Status == StoreStatus.OutOfSpace ? await _records.CommitAsync(deletes, cancellationToken) : result
+        ).ThrowIfFailed();
+    }
+}

@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Holdfast.Storage;
+
+namespace Holdfast.Users;
+
+/// <summary>An application in which a user has logged in.</summary>
+/// <param name="Framework">Its name for people.</param>
+/// <param name="InUseUntilMs">No session of it lives longer, unless it has no TTL.</param>
+public sealed record KnownApplication(Application Application, string Framework, long InUseUntilMs);
+
+/// <summary>What the index of users knows about itself. Immutable, and it does no I/O.</summary>
+/// <remarks>It is stored as a byte for the version, and then its members in their order, as <see cref="BinaryWriter"/> writes them.</remarks>
+/// <param name="Epoch">Random, and never 0. Only the stamps with this epoch have rows.</param>
+/// <param name="CompleteFromMs">By then, each session without a row has either entered or expired.</param>
+/// <param name="Attributes">The value of <c>sessions.user_attribute</c> for which that holds.</param>
+/// <param name="HasMoreApplications">True if the list has been too short for all applications.</param>
+/// <param name="BulkEndMs">When an operator has last ended all sessions from before a time; 0 for never.</param>
+public sealed record IndexHead(
+    uint Epoch,
+    long CompleteFromMs,
+    string Attributes,
+    bool HasMoreApplications,
+    long BulkEndMs,
+    ImmutableList<KnownApplication> Applications
+)
+{
+    /// <summary>Sessions may be missing, and nobody has found out yet how long they can live.</summary>
+    public const long NotExamined = long.MaxValue;
+
+    /// <summary>Clients choose the prefixes, and so the number of applications.</summary>
+    private const int MaxApplications = 200;
+    private const int MaxNameLength = 256;
+    private const long LongestUseMs = 30 * TimeSpan.MillisecondsPerDay;
+    private const byte Version = 1;
+
+    public static SessionKey Key => RecordFamilies.UserIndexHead.Key;
+
+    public static IndexHead CreateNew() =>
+        new((uint)RandomNumberGenerator.GetInt32(1, int.MaxValue), NotExamined, "", false, 0, []);
+
+    /// <summary>Returns null for the record of a later version.</summary>
+    public static IndexHead? Decode(byte[] bytes)
+    {
+        using BinaryReader stored = new(new MemoryStream(bytes));
+        return stored.ReadByte() != Version
+            ? null
+            : new(
+                stored.ReadUInt32(),
+                stored.ReadInt64(),
+                stored.ReadString(),
+                stored.ReadBoolean(),
+                stored.ReadInt64(),
+                [.. Enumerable.Range(0, stored.ReadInt32()).Select(_ => ReadApplication(stored))]
+            );
+    }
+
+    public byte[] Encode()
+    {
+        using MemoryStream bytes = new();
+        using BinaryWriter stored = new(bytes);
+        stored.Write(Version);
+        stored.Write(Epoch);
+        stored.Write(CompleteFromMs);
+        stored.Write(Attributes);
+        stored.Write(HasMoreApplications);
+        stored.Write(BulkEndMs);
+        stored.Write(Applications.Count);
+        foreach (var ((database, prefix, guard), framework, untilMs) in Applications)
+        {
+            stored.Write(database);
+            stored.Write(prefix);
+            stored.Write(guard);
+            stored.Write(framework);
+            stored.Write(untilMs);
+        }
+
+        return bytes.ToArray();
+    }
+
+    /// <summary>Returns this very object unless the application is new, or has a session that lives longer than all before.</summary>
+    public IndexHead With(Application application, string framework, long coveredUntilMs, long nowMs)
+    {
+        var untilMs = coveredUntilMs == OwnerStamp.Forever ? nowMs + LongestUseMs : coveredUntilMs;
+        var known = Applications.Find(one => one.Application == application);
+        if (known?.InUseUntilMs >= untilMs)
+        {
+            return this;
+        }
+
+        var others = Applications.RemoveAll(one =>
+            one == known || (Applications.Count >= MaxApplications && one.InUseUntilMs + Coverage.HistoryMs < nowMs)
+        );
+        if (others.Count >= MaxApplications || application.Prefix.Length + application.Guard.Length > MaxNameLength)
+        {
+            return HasMoreApplications ? this : this with { HasMoreApplications = true };
+        }
+
+        // All logins share this record, so the margin lets only one of them a day change it.
+        return this with
+        {
+            Applications = others.Add(new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)),
+        };
+    }
+
+    private static KnownApplication ReadApplication(BinaryReader stored) =>
+        new(new(stored.ReadInt32(), stored.ReadString(), stored.ReadString()), stored.ReadString(), stored.ReadInt64());
+}
