@@ -1,10 +1,13 @@
+import contextlib
+
 import django
 from django.conf import settings
+from django.core.cache import caches
 from django.core.management import execute_from_command_line
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import path
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 from django.views.decorators.http import require_POST
 
 # Sessions in Holdfast
@@ -47,7 +50,8 @@ def index(request):
     return HttpResponse(format_html(
         """<p>Hello, {user}. Items in your cart: {items}.</p>
         <form method="post" action="/add"><button>Add an item</button></form>
-        <form method="post" action="/logout"><button>Log out</button></form>""",
+        <form method="post" action="/logout"><button>Log out</button></form>
+        <a href="/devices">Your devices</a>""",
         **request.session))
 
 
@@ -55,6 +59,8 @@ def index(request):
 def login(request):
     request.session.cycle_key()  # a new id: somebody else may know the old one
     request.session.update({"user": request.POST["user"], "items": 0})
+    request.session.save()
+    label_device(request)
     return redirect("/")
 
 
@@ -70,7 +76,35 @@ def logout(request):
     return redirect("/")
 
 
-urlpatterns = [path("", index), path("login", login), path("add", add), path("logout", logout)]
+# Your devices. Start Holdfast with --user-attribute user.
+holdfast = redis.Redis.from_url(CACHES["sessions"]["LOCATION"], decode_responses=True)
+
+
+def key_of(request):
+    return caches["sessions"].make_key(request.session.cache_key)
+
+
+def label_device(request):
+    with contextlib.suppress(redis.RedisError):  # the login works without a label too
+        holdfast.execute_command("SESSIONS", "LABEL", key_of(request), request.headers.get("User-Agent", "")[:128])
+
+
+def devices(request):
+    if "user" not in request.session:
+        return redirect("/")
+    if request.method == "POST":
+        only = ["HANDLE", request.POST["handle"]] if "handle" in request.POST else []
+        holdfast.execute_command("SESSIONS", "END", request.session["user"], "EXCEPT", key_of(request), *only)
+        return redirect("/devices")
+    found = holdfast.execute_command("SESSIONS", "LIST", request.session["user"], "CURRENT", key_of(request))
+    found = [one if isinstance(one, dict) else dict(zip(one[::2], one[1::2])) for one in found]  # RESP2 has no maps
+    button = '<button name="handle" value="{handle}">Log out there</button>'
+    rows = [(one["label"] or "Unknown", "(this one)" if one["current"] else format_html(button, **one)) for one in found]
+    page = '<form method="post"><ul>{}</ul><button>Log out all other devices</button></form>'
+    return HttpResponse(format_html(page, format_html_join("", "<li><span>{}</span> {}", rows)))
+
+
+urlpatterns = [path("", index), path("login", login), path("add", add), path("logout", logout), path("devices", devices)]
 
 if __name__ == "__main__":
     execute_from_command_line()
