@@ -20,9 +20,10 @@ var app = builder.Build();
 app.MapGet("/", (ClaimsPrincipal user) => Page(user.Identity?.Name));
 app.MapPost("/login", async (HttpRequest request) =>
 {
-    // All simulated users have one name.
+    // All simulated users have one name. Only with USERS_BY_NAME are they one user.
     var name = (await request.ReadFormAsync())["user"].ToString();
-    Claim[] claims = [new(ClaimTypes.Name, name), new(ClaimTypes.NameIdentifier, request.HttpContext.TraceIdentifier)];
+    var id = builder.Configuration["USERS_BY_NAME"] is null ? request.HttpContext.TraceIdentifier : name;
+    Claim[] claims = [new(ClaimTypes.Name, name), new(ClaimTypes.NameIdentifier, id)];
     await request.HttpContext.SignInAsync(new(new ClaimsIdentity(claims, "password")));
     return Page(name);
 });

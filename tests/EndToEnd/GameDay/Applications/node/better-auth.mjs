@@ -12,6 +12,7 @@ const auth = betterAuth({
   database: memoryAdapter({ user: [], account: [] }),
   secondaryStorage: { ...storage, set: delaySlowPages(storage.set) },
   session: { additionalFields: { theme: { type: 'string', required: false } } },
+  databaseHooks: { user: { create: { before: (user) => ({ data: { ...user, id: user.name } }) } } }, // the tests ask for a user by name
   rateLimit: { enabled: false }, // all users of the game day have one address
   emailAndPassword: {
     enabled: true,
@@ -20,8 +21,8 @@ const auth = betterAuth({
   },
 });
 
-const ada = { name: 'ada', email: 'ada@example.org', password: 'only for tests' };
-await auth.api.signUpEmail({ body: ada });
+const accountOf = (name) => ({ name, email: `${name}@example.org`, password: 'only for tests' });
+for (const name of ['ada', 'bob']) await auth.api.signUpEmail({ body: accountOf(name) });
 
 async function call(visit, path, body) {
   const post = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
@@ -33,7 +34,7 @@ const press = (path, body) => (visit) => call(visit, path, body).then(() => read
 
 serve({
   '/': readUser,
-  '/login': async (visit) => (await call(visit, 'sign-in/email', ada)).user.name,
+  '/login': async (visit, name) => (await call(visit, 'sign-in/email', accountOf(name))).user.name,
   '/slow': (visit) => withLateSave(() => press('update-session', { theme: 'dark' })(visit)),
   '/logout': press('sign-out', {}),
   '/revoke-others': press('revoke-other-sessions', {}),

@@ -60,9 +60,11 @@ PROVIDER_CONFIG = ${process.env.GATE ? await startRelay() : `${store}/0`}
 
 const options = ['--work-path', process.cwd(), '--config', `${process.cwd()}/app.ini`];
 if (!existsSync('data/gitea.db')) {
-  const ada = ['--username', 'ada', '--password', password, '--email', 'ada@example.org', '--must-change-password=false'];
   execFileSync(program, [...options, 'migrate']);
-  execFileSync(program, [...options, 'admin', 'user', 'create', ...ada]);
+  for (const name of ['ada', 'bob']) {
+    const account = ['--username', name, '--password', password, '--email', `${name}@example.org`, '--must-change-password=false'];
+    execFileSync(program, [...options, 'admin', 'user', 'create', ...account]);
+  }
 }
 
 spawn(program, [...options, 'web'], { stdio: 'inherit' }).on('exit', () => process.exit(1));
@@ -79,7 +81,7 @@ const readUser = async (visit) => (await call(visit, '/notifications/new')).ok &
 
 serve({
   '/': readUser,
-  '/login': (visit) => call(visit, '/user/login', { user_name: 'ada', password }).then(() => readUser(visit)),
+  '/login': (visit, name) => call(visit, '/user/login', { user_name: name, password }).then(() => readUser(visit)),
   '/slow': (visit) => {
     slowSessions.add(visit.cookie('i_like_gitea'));
     return readUser(visit);

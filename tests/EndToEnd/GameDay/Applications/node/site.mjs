@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 
 export const store = `redis://${process.env.STORE_LOGIN}${process.env.STORE}`;
 export const secret = 'only for tests, and long enough for each framework';
@@ -56,11 +57,12 @@ class Visit {
   }
 }
 
-/** Serves the game day's page. Each button is a function that takes a Visit and returns the user, if there is one. */
+/** Serves the game day's page. Each button is a function that takes a Visit and the name in the form, and returns the user, if there is one. */
 export function serve(buttons) {
   createServer(async (request, response) => {
     try {
-      response.end(page(await buttons[request.url](new Visit(request, response))));
+      const name = new URLSearchParams(await text(request)).get('user');
+      response.end(page(await buttons[request.url](new Visit(request, response), name)));
     } catch (error) {
       console.error(error);
       response.writeHead(500).end();
