@@ -157,6 +157,7 @@ public static class FrameworkTable
             Format = new(Serializer.Php)
             {
                 Logins = [new("login_web_*") { EndsInHash = true }, new("login_*") { GuardIn = GuardOfLaravel }],
+                UsualGuard = "web",
             },
         },
         new("mediawiki", "MediaWiki")
@@ -186,7 +187,7 @@ public static class FrameworkTable
             Reuse = IdReuse.Never,
             Renewal = RenewalStyle.Save,
             MayDropCookie = true,
-            Format = new(Serializer.RailsCache) { Logins = s_loginsOfDevise },
+            Format = new(Serializer.RailsCache) { Logins = s_loginsOfDevise, UsualGuard = "user" },
         },
         new("spring", "Spring Session")
         {
@@ -231,6 +232,7 @@ public static class FrameworkTable
             Format = new(Serializer.Php)
             {
                 Sections = ["_sf2_attributes"],
+                UsualGuard = "main",
                 Logins =
                 [
                     new("_security_main", "*.0.id"),
@@ -311,7 +313,11 @@ public static class FrameworkTable
             Reuse = IdReuse.Never,
             Renewal = RenewalStyle.Save,
             MayDropCookie = true,
-            Format = new(Serializer.Marshal, Serializer.Json) { Logins = [new("warden.user.default.key"), .. s_loginsOfDevise] },
+            Format = new(Serializer.Marshal, Serializer.Json)
+            {
+                Logins = [new("warden.user.default.key"), .. s_loginsOfDevise],
+                UsualGuard = "user",
+            },
         },
         new("scs", "scs for Go")
         {

@@ -14,6 +14,9 @@ public sealed class ConnectionNotes
     /// <summary>The session that it has found last. Null if it has since missed or deleted that session.</summary>
     public SessionLoad? Load { get; set; }
 
+    /// <summary>The stamp of the session that it has found last; null for a guest's. A delete keeps it.</summary>
+    public OwnerStamp? LoadedOwners { get; set; }
+
     /// <summary>Belongs to the <see cref="IUserObserver"/>.</summary>
     public object? OfObserver { get; set; }
 

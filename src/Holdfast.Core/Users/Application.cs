@@ -6,7 +6,7 @@ namespace Holdfast.Users;
 
 /// <summary>The sessions among which a user's id means one person.</summary>
 /// <param name="Prefix">All that their keys have before the id.</param>
-/// <param name="Guard"><inheritdoc cref="Frameworks.Serializers.Login" path="/param[@name='Guard']"/></param>
+/// <param name="Guard">The name of the guard, scope or firewall, such as <c>admin</c>. Empty if the framework has no such names.</param>
 public readonly record struct Application(int Database, string Prefix, string Guard)
 {
     /// <summary>The hash that stands for a user of this application in stamps, and in the key of the user's record.</summary>

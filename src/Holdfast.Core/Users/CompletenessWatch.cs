@@ -67,11 +67,7 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
 
         if (!_hasStarted)
         {
-            await UpdateAsync(
-                head => head.Attributes == index.Attributes ? head : head with { CompleteFromMs = IndexHead.NotExamined },
-                creates: true,
-                cancellationToken
-            );
+            await UpdateAsync(head => head.For(index.Attributes), creates: true, cancellationToken);
         }
         else if (index.Roster.Own is not null && ++_ticks % TicksPerRead == 0)
         {
@@ -84,14 +80,7 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
             var epoch = (await UpdateAsync(head => head, creates: true, cancellationToken))!.Epoch;
             var lastExpiryMs = await FindLastExpiryAsync(epoch, cancellationToken);
             await UpdateAsync(
-                head =>
-                    head.Epoch == epoch && index.Obstacle is null
-                        ? head with
-                        {
-                            CompleteFromMs = lastExpiryMs,
-                            Attributes = index.Attributes,
-                        }
-                        : head,
+                head => head.Epoch == epoch && index.Obstacle is null ? head with { CompleteFromMs = lastExpiryMs } : head,
                 creates: false,
                 cancellationToken
             );
@@ -154,7 +143,7 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
             {
                 var page = await listing.ListAsync(database, cursor, EntriesPerPage, cancellationToken);
                 page.Result.ThrowIfFailed();
-                var unindexed = (page.Heads ?? []).Where(head => head.MayBeSession && head.Header.Owners?.Epoch != epoch);
+                var unindexed = (page.Heads ?? []).Where(head => head.MayBeSession && !HasRow(head, epoch));
                 lastMs = unindexed.Select(head => EndOfGap(head.EndsAtMs, Store.NowMs)).Append(lastMs).Max();
                 cursor = page.Cursor;
             } while (cursor != 0 && index.Obstacle is null);
@@ -162,6 +151,10 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
 
         return lastMs;
     }
+
+    /// <summary>While the index has rested, a renewal may have taken a session beyond its row.</summary>
+    private static bool HasRow(StoredHead head, uint epoch) =>
+        head.Header.Owners is { } stamp && stamp.Epoch == epoch && Coverage.IsSafe(stamp.CoveredUntilMs, head.EndsAtMs);
 
     /// <summary>Reads only the first rows of each table. It takes a table that has more for one with keys of clients.</summary>
     private async Task<bool> HasKeysAsync(CancellationToken cancellationToken)

@@ -55,7 +55,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         {
             var (stored, isDamaged) = await ReadRecordAsync(IndexHead.Key);
             var head = index.Head = stored.Bytes is null ? null : IndexHead.Decode(stored.Bytes) ?? throw LaterVersion();
-            _head = new(stored, isDamaged, head, head ?? IndexHead.CreateNew());
+            _head = new(stored, isDamaged, head, head ?? IndexHead.CreateNew(index.Attributes));
         }
 
         return _head.Now;

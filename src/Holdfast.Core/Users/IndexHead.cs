@@ -9,19 +9,22 @@ namespace Holdfast.Users;
 /// <param name="InUseUntilMs">No session of it lives longer, unless it has no TTL.</param>
 public sealed record KnownApplication(Application Application, string Framework, long InUseUntilMs);
 
+/// <summary>An operator has ended all sessions from before a time.</summary>
+public readonly record struct BulkEnd(long AtMs, long BeforeMs);
+
 /// <summary>What the index of users knows about itself. Immutable, and it does no I/O.</summary>
 /// <remarks>It is stored as a byte for the version, and then its members in their order, as <see cref="BinaryWriter"/> writes them.</remarks>
 /// <param name="Epoch">Random, and never 0. Only the stamps with this epoch have rows.</param>
 /// <param name="CompleteFromMs">By then, each session without a row has either entered or expired.</param>
 /// <param name="Attributes">The value of <c>sessions.user_attribute</c> for which that holds.</param>
 /// <param name="HasMoreApplications">True if the list has been too short for all applications.</param>
-/// <param name="BulkEndMs">When an operator has last ended all sessions from before a time; 0 for never.</param>
+/// <param name="BulkEnd">The last one; <c>default</c> for none.</param>
 public sealed record IndexHead(
     uint Epoch,
     long CompleteFromMs,
     string Attributes,
     bool HasMoreApplications,
-    long BulkEndMs,
+    BulkEnd BulkEnd,
     ImmutableList<KnownApplication> Applications
 )
 {
@@ -36,8 +39,7 @@ public sealed record IndexHead(
 
     public static SessionKey Key => RecordFamilies.UserIndexHead.Key;
 
-    public static IndexHead CreateNew() =>
-        new((uint)RandomNumberGenerator.GetInt32(1, int.MaxValue), NotExamined, "", false, 0, []);
+    public static IndexHead CreateNew(string attributes) => new(DrawEpoch(), NotExamined, attributes, false, default, []);
 
     /// <summary>Returns null for the record of a later version.</summary>
     public static IndexHead? Decode(byte[] bytes)
@@ -50,7 +52,7 @@ public sealed record IndexHead(
                 stored.ReadInt64(),
                 stored.ReadString(),
                 stored.ReadBoolean(),
-                stored.ReadInt64(),
+                new(stored.ReadInt64(), stored.ReadInt64()),
                 [.. Enumerable.Range(0, stored.ReadInt32()).Select(_ => ReadApplication(stored))]
             );
     }
@@ -64,7 +66,8 @@ public sealed record IndexHead(
         stored.Write(CompleteFromMs);
         stored.Write(Attributes);
         stored.Write(HasMoreApplications);
-        stored.Write(BulkEndMs);
+        stored.Write(BulkEnd.AtMs);
+        stored.Write(BulkEnd.BeforeMs);
         stored.Write(Applications.Count);
         foreach (var ((database, prefix, guard), framework, untilMs) in Applications)
         {
@@ -102,6 +105,19 @@ public sealed record IndexHead(
             Applications = others.Add(new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)),
         };
     }
+
+    /// <summary>With other attributes, a session can have another user. The new epoch lets each one enter again.</summary>
+    public IndexHead For(string attributes) =>
+        attributes == Attributes
+            ? this
+            : this with
+            {
+                Epoch = DrawEpoch(),
+                CompleteFromMs = NotExamined,
+                Attributes = attributes,
+            };
+
+    private static uint DrawEpoch() => (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
 
     private static KnownApplication ReadApplication(BinaryReader stored) =>
         new(new(stored.ReadInt32(), stored.ReadString(), stored.ReadString()), stored.ReadString(), stored.ReadInt64());

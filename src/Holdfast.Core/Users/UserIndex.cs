@@ -87,8 +87,12 @@ public sealed class UserIndex(
         new(
             Databases.DatabaseOf(key.Utf8.Span)!.Value,
             Encoding.UTF8.GetString(framework.ApplicationIn(Databases.NameOf(key).Span)),
-            ""
+            framework.Format.UsualGuard
         );
+
+    /// <inheritdoc cref="IndexHead" path="/param[@name='CompleteFromMs']"/>
+    public long CompleteFromMs(IndexHead? head) =>
+        head?.Attributes == Attributes ? Math.Max(head.CompleteFromMs, Queue.GapUntilMs) : IndexHead.NotExamined;
 
     /// <summary>Returns none for a guest.</summary>
     public User[] UsersOf(in SessionKey key, in RecognizedSession session)
@@ -101,7 +105,7 @@ public sealed class UserIndex(
         var (usual, users) = (ApplicationOf(key, session.Framework), new User[logins.Count]);
         for (var index = 0; index < users.Length; index++)
         {
-            var application = usual with { Guard = logins[index].Guard };
+            var application = logins[index].Guard is [_, ..] guard ? usual with { Guard = guard } : usual;
             users[index] = new(application, application.OwnerOf(logins[index].Id));
         }
 

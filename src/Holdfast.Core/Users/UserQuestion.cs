@@ -14,7 +14,7 @@ public sealed record UserQuestion(string Id)
     /// <inheritdoc cref="Database"/>
     public string? Prefix { get; init; }
 
-    /// <summary>Null for the framework's usual login.</summary>
+    /// <inheritdoc cref="Database"/>
     public string? Guard { get; init; }
 
     /// <summary>Whether the caller has the rights for the keys with a prefix.</summary>
@@ -39,7 +39,7 @@ public sealed record UserQuestion(string Id)
         ];
 
     public bool Fits(Application application) =>
-        application.Prefix == (Prefix ?? application.Prefix) && application.Guard == (Guard ?? "");
+        application.Prefix == (Prefix ?? application.Prefix) && application.Guard == (Guard ?? application.Guard);
 
     /// <summary>Chooses the application without a look at the user, who may have sessions only in somebody else's application.</summary>
     /// <returns>Null if nobody has logged in to any application yet.</returns>
@@ -51,12 +51,10 @@ public sealed record UserQuestion(string Id)
         var inUse = fitting.FindAll(known => known.InUseUntilMs > nowMs);
         return (inUse is [] ? fitting : inUse) switch
         {
-            _ when head.HasMoreApplications && this is { Database: { } database, Prefix: { } prefix } => new(
-                database,
-                prefix,
-                Guard ?? ""
-            ),
-            _ when head.HasMoreApplications => throw new UserQuestionException("there are many applications", []),
+            _ when head.HasMoreApplications => this is { Database: { } database, Prefix: { } prefix }
+            && (Guard ?? OnlyGuardOf(visible)) is { } guard
+                ? new(database, prefix, guard)
+                : throw new UserQuestionException("there are many applications", []),
             [var only] => only.Application,
             [] when visible is [] => null,
             [] => throw new UserQuestionException(
@@ -71,6 +69,9 @@ public sealed record UserQuestion(string Id)
     }
 
     public override string ToString() => "(user)";
+
+    private static string? OnlyGuardOf(List<KnownApplication> applications) =>
+        applications.Select(known => known.Application.Guard).Distinct().ToList() is [var only] ? only : null;
 }
 
 /// <summary>The same id is another person in each application, so Holdfast refuses to guess which one is meant.</summary>

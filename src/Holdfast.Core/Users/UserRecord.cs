@@ -13,7 +13,8 @@ public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
     /// <summary>Further sessions stay valid, but get no row. An account that a thousand devices share must not log them out.</summary>
     public const int MaxRows = 1000;
 
-    private const int MaxEndedRows = 100;
+    public const int MaxEndedRows = 100;
+
     private const byte Version = 1;
     private const long TidyIntervalMs = TimeSpan.MillisecondsPerMinute;
 

@@ -126,14 +126,16 @@ public sealed class UserEndpoint
     private async Task<ProblemDetails?> ListAsync(HttpContext context, UserQuestion question, SessionKey? current)
     {
         var found = await new UserRequest<UserSessions>(_service, users => users.FindAsync(question, current)).AskAsync();
-        var sessions = found.Live.Select(session => new ListedSession(
-            session.Row.Handle,
-            UserOperations.IsRowOf(session.Row, current),
-            session.StartedMs / 1000,
-            session.LastUsedMs / 1000,
-            session.Row.ExpiresAtMs == 0 ? null : session.Row.ExpiresAtMs / 1000,
-            _service.UserIndex.Labels.Open(session.Row.Label)
-        ));
+        var sessions = found
+            .OfKnownApplication()
+            .Live.Select(session => new ListedSession(
+                session.Row.Handle,
+                UserOperations.IsRowOf(session.Row, current),
+                session.StartedMs / 1000,
+                session.LastUsedMs / 1000,
+                session.Row.ExpiresAtMs == 0 ? null : session.Row.ExpiresAtMs / 1000,
+                _service.UserIndex.Labels.Open(session.Row.Label)
+            ));
         await AnswerAsync(context, new(found.IsComplete) { Sessions = [.. sessions] });
         return null;
     }
@@ -144,7 +146,7 @@ public sealed class UserEndpoint
         var spared = context.Request.Query.ContainsKey("except") ? current : null;
         UserRequest<(UserSessions, int)> request = new(_service, async users =>
         {
-            var found = await users.FindAsync(question, current);
+            var found = (await users.FindAsync(question, current)).OfKnownApplication();
             return (
                 found,
                 users.End(found, UserOperations.Choose(handle, spared), EndCause.Application, Origins.OfApplication(origin))

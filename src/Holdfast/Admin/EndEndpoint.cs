@@ -153,7 +153,7 @@ internal sealed partial class EndEndpoint(
         }
 
         var gap =
-            index.Head?.CompleteFromMs <= nowMs
+            index.CompleteFromMs(index.Head) <= nowMs
                 ? null
                 : "Sessions that were not used since the upgrade or the move may be left. Only 'holdfast sessions end-all' is sure to end them.";
         return CreateStep(searched: _matched) with { Gap = gap };

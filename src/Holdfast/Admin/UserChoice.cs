@@ -54,12 +54,7 @@ internal closed record UserChoice
             var found = await new UserRequest<UserSessions>(service, users =>
                 users.FindAsync(question, current: null)
             ).AskAsync();
-            return found.User is null
-                ? (
-                    null,
-                    "Holdfast has found no user in any session yet. If users log in, name the attribute with their id in sessions.user_attribute."
-                )
-                : (found, null);
+            return found.User is null ? (null, UserSessions.NoUserYet) : (found, null);
         }
         catch (UserQuestionException ambiguous)
         {

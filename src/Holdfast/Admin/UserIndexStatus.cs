@@ -15,7 +15,7 @@ internal static class UserIndexStatus
             return $"Not in use, because {obstacle.Explain("")}";
         }
 
-        var completeFromMs = Math.Max(index.Head?.CompleteFromMs ?? IndexHead.NotExamined, index.Queue.GapUntilMs);
+        var completeFromMs = index.CompleteFromMs(index.Head);
         var state =
             completeFromMs <= nowMs
                 ? "Complete."

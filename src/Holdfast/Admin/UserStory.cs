@@ -8,11 +8,15 @@ namespace Holdfast.Admin;
 
 /// <summary>The answer of <c>holdfast sessions why --user</c> from the index of users. This class does no I/O.</summary>
 /// <param name="flush">The last flush of the application's database; null if none is known.</param>
-/// <param name="bulkEndMs"><inheritdoc cref="IndexHead" path="/param[@name='BulkEndMs']"/></param>
-internal sealed class UserStory(UserSessions found, Labels labels, KeyRecord? flush, long bulkEndMs)
+/// <param name="bulkEnd"><inheritdoc cref="IndexHead" path="/param[@name='BulkEnd']"/></param>
+internal sealed class UserStory(UserSessions found, Labels labels, KeyRecord? flush, BulkEnd bulkEnd)
 {
     /// <summary>A login deletes the browser's old session within so long before or after it saves the new one.</summary>
     private const long SameLoginMs = 2_000;
+
+    /// <summary>Those that were too old for the last end of older sessions.</summary>
+    private List<IndexedSession> OlderRows =>
+        field ??= SessionAge.FindOlder([.. found.Sessions.Select(session => session.Row)], bulkEnd.BeforeMs, bulkEnd.AtMs);
 
     /// <summary>Returns null if the answer has all sessions of the user.</summary>
     public static string? DescribeGap(UserSessions found) =>
@@ -45,7 +49,7 @@ internal sealed class UserStory(UserSessions found, Labels labels, KeyRecord? fl
         };
         var count = live.Count switch
         {
-            0 when sessions is [] => "no session, and has had none for a week",
+            0 when sessions is [] => "no live session, and Holdfast knows of no ended one",
             0 => "no live session",
             1 => "1 live session",
             var several => $"{several} live sessions",
@@ -90,17 +94,23 @@ internal sealed class UserStory(UserSessions found, Labels labels, KeyRecord? fl
     {
         var when = end.IsExact ? $"at {At(end.AtMs)}" : $"before {At(end.AtMs)}";
         var ttl = row.TtlSeconds > 0 ? $", with a TTL of {Duration(row.TtlSeconds)}" : "";
+        var isFlushed = !end.IsExact && WasLiveAt(row, flush?.AtMs ?? 0);
+        var isEndedAsOld = !end.IsExact && WasLiveAt(row, bulkEnd.AtMs) && OlderRows.Contains(row);
         return end.Cause switch
         {
-            EndCause.Unknown or EndCause.Expiry when !end.IsExact && WasLiveAt(row, flush?.AtMs ?? 0) => flush!.By
-            == Origins.Operator
-                ? ("operator", $"Ended at {At(flush.AtMs)} by {flush.By}")
-                : ("flush", $"Flushed at {At(flush.AtMs)} by {flush.By}"),
-            EndCause.Unknown or EndCause.Expiry when !end.IsExact && WasLiveAt(row, bulkEndMs) => (
+            EndCause.Unknown or EndCause.Expiry when isEndedAsOld && !(isFlushed && flush!.AtMs < bulkEnd.AtMs) => (
                 "operator",
-                $"Ended at {At(bulkEndMs)} by an operator, together with all older sessions"
+                $"Ended at {At(bulkEnd.AtMs)} by an operator, together with all older sessions"
             ),
-            EndCause.Logout when IsFollowedByLogin(row, end) => ("login", $"Replaced by a new login {when}"),
+            EndCause.Unknown or EndCause.Expiry when isFlushed && flush!.By == Origins.Operator => (
+                "operator",
+                $"Ended at {At(flush.AtMs)} by {flush.By}"
+            ),
+            EndCause.Unknown or EndCause.Expiry when isFlushed => ("flush", $"Flushed at {At(flush!.AtMs)} by {flush.By}"),
+            EndCause.Logout when IsFollowedByLogin(row, end) => (
+                "login",
+                $"Deleted {when}, when a new session of this user began. A new login or a new id has probably replaced it"
+            ),
             EndCause.Logout or EndCause.Renamed => ("logout", $"Logged out {when}"),
             EndCause.UserRemoved => ("logout", $"Logged out {when}, by a save without the user"),
             EndCause.NewLogin => ("login", $"Replaced by the login of another user {when}"),

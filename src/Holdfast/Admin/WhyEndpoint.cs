@@ -65,7 +65,7 @@ internal sealed class WhyEndpoint(SessionService service, UserWatch users)
     {
         await users.Flushes.RefreshAsync(cancellation);
         var (index, flush) = (service.UserIndex, users.Flushes.LastOf(found.User!.Value.Application.Database));
-        return new UserStory(found, index.Labels, flush, index.Head?.BulkEndMs ?? 0).Tell();
+        return new UserStory(found, index.Labels, flush, index.Head?.BulkEnd ?? default).Tell();
     }
 }
 

@@ -204,7 +204,7 @@ internal static partial class EndCommand
                 ? $"no key fits '{string.Join("' or '", unused)}' of sessions.frameworks. If that application has sessions, "
                     + "they may not have been searched: correct its prefix or database, or search them with --starting-with."
                 : null,
-            total.Matched > 0 || request.Before is not null ? null
+            total.Matched > 0 || request.Before is not null || total.Gap is not null ? null
             : total.Application is not null
                 ? "this user has no live session. 'holdfast sessions why' shows those that have ended."
             : request.Attribute is not null && total is { Searched: > 0, Examined: 0 }

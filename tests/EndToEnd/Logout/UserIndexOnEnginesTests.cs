@@ -84,7 +84,7 @@ public sealed class UserIndexOnEnginesTests
         await ExpectAsync(0, "^UNKNOWN", "why", "--user", "17");
         await ExpectAsync(1, "a time with its zone", "end", "--before", "2027-01-08T14:30", "--yes");
         Assert.Equal((false, true), (await client.HasAsync(laptop), await client.HasAsync(foreign)));
-        await ExpectAsync(0, "(?i)ended 1 session", "end", "--before", "now", "--yes");
+        await ExpectAsync(0, "(?i)ended 2 sessions", "end", "--before", "now", "--yes");
         Assert.False(await client.HasAsync(foreign));
 
         async Task ExpectAsync(int exitCode, string pattern, params string[] arguments)

@@ -58,11 +58,15 @@ internal static class UserCalls
         public async Task ExpectAsync(string user, params string[] keys) =>
             Assert.Equal(keys.Select(key => HandleOf(key)), (await client.ListAsync(user)).Select(device => device.Handle));
 
-        public Task UntilCompleteAsync() =>
-            Eventually.TrueAsync(
-                async () => await client.AskAsync("SESSIONS", "COMPLETE", "anybody") == ":1\r\n",
+        /// <summary>No answer is complete before the first login, so somebody logs in.</summary>
+        public async Task UntilCompleteAsync()
+        {
+            await client.LogInAsync("first", "first login");
+            await Eventually.TrueAsync(
+                async () => await client.AskAsync("SESSIONS", "COMPLETE", "first") == ":1\r\n",
                 "a complete index"
             );
+        }
     }
 
     private static long? NumberOf(string? text) => text is null ? null : long.Parse(text, CultureInfo.InvariantCulture);

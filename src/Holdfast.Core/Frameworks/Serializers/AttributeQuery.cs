@@ -56,7 +56,7 @@ public sealed record AttributeQuery(string Name, string Value)
     /// <summary>Compares the ids in each occurrence of an attribute with the wanted one. It keeps only the best answer.</summary>
     private sealed class IdSearch(IdAttribute attribute, string wanted, ItemWalk walk)
     {
-        private readonly string[] _idPaths = attribute.IdPaths is [] ? ["id"] : attribute.IdPaths;
+        private readonly string[] _idPaths = attribute.PathsOfId;
         private Action<Item>? _compare;
         private int _ids;
 

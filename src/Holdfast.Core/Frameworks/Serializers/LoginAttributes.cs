@@ -50,11 +50,7 @@ internal static class LoginAttributes
         foreach (var value in values)
         {
             ids.Add(value);
-            foreach (
-                var path in value.Kind == ItemKind.Text ? []
-                : attribute.IdPaths is [] ? ["id"]
-                : attribute.IdPaths
-            )
+            foreach (var path in value.Kind == ItemKind.Text ? [] : attribute.PathsOfId)
             {
                 walk.Find(value, path, ids.Add);
             }

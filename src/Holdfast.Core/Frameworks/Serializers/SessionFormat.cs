@@ -4,9 +4,12 @@ namespace Holdfast.Frameworks.Serializers;
 
 /// <summary>An attribute that has a user's id, or an object with it.</summary>
 /// <param name="Name">A path with dots. A star at the end of a part stands for any rest of a name.</param>
-/// <param name="IdPaths">Where the id is, if the attribute is an object or a list. Without any, it is the member <c>id</c>.</param>
+/// <param name="IdPaths">Where the id is, if the attribute is an object or a list. Without any, see <see cref="PathsOfId"/>.</param>
 public sealed record IdAttribute(string Name, params string[] IdPaths)
 {
+    /// <summary>The usual names are those of most applications, of MongoDB, and of OpenID Connect.</summary>
+    public string[] PathsOfId { get; } = IdPaths is [] ? ["id", "_id", "sub"] : IdPaths;
+
     /// <summary>True for the login of another table, such as that of admins. The same id may be another person there.</summary>
     public bool IsOfOtherUsers => GuardIn is not null;
 
@@ -40,6 +43,9 @@ public sealed class SessionFormat(params Serializer[] serializers)
 
     /// <summary>Where the framework, or its usual library for logins, keeps the user. Empty if each application chooses.</summary>
     public IdAttribute[] Logins { get; init; } = [];
+
+    /// <summary>The name of the guard, scope or firewall of the usual login. Empty if the framework has no such names.</summary>
+    public string UsualGuard { get; init; } = "";
 
     /// <summary>Whether the name of an attribute can be missing from the stored bytes.</summary>
     public bool MayBeCompressed { get; } = Array.Exists(serializers, serializer => serializer.Inflates);

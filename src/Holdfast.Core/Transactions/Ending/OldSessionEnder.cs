@@ -52,7 +52,7 @@ public sealed class OldSessionEnder(UserIndex index, long beforeMs, Cancellation
             IndexHead.Key,
             stored =>
                 stored.Bytes is not null && IndexHead.Decode(stored.Bytes) is { } head
-                    ? (true, stored.Replace((head with { BulkEndMs = _records.NowMs }).Encode(), endsAtMs: 0))
+                    ? (true, stored.Replace((head with { BulkEnd = new(_records.NowMs, beforeMs) }).Encode(), endsAtMs: 0))
                     : (false, null),
             cancellationToken
         );
@@ -83,18 +83,28 @@ public sealed class OldSessionEnder(UserIndex index, long beforeMs, Cancellation
         {
             var owners = some.SelectMany(head => head.Header.Owners?.Owners ?? []).Distinct().ToList();
             var stored = owners is [] ? [] : await _records.ReadAsync(owners.ConvertAll(UserRecord.KeyOf), cancellationToken);
-            var rows = owners
-                .Zip(stored)
-                .ToDictionary(one => one.First, one => one.Second.Bytes is { } bytes ? UserRecord.Decode(bytes)?.Rows : null);
-            old.AddRange(some.Where(head => head.Header.Owners?.Owners.All(owner => IsNew(rows[owner], head)) is not true));
+            var newRows = owners.Zip(stored).ToDictionary(one => one.First, one => FindNewRows(one.Second.Bytes));
+            old.AddRange(
+                some.Where(head =>
+                    head.Header.Owners?.Owners.All(owner => newRows[owner].Exists(row => row.Name.SequenceEqual(head.Name)))
+                        is not true
+                )
+            );
         }
 
         return old;
     }
 
-    private bool IsNew(IEnumerable<IndexedSession>? rows, StoredHead head) =>
-        rows?.LastOrDefault(row => row.Name.SequenceEqual(head.Name)) is { HasEnteredAtLogin: true } last
-        && last.EnteredMs >= beforeMs;
+    /// <summary>Only the last row of an id can be live.</summary>
+    private List<IndexedSession> FindNewRows(byte[]? stored) =>
+        stored is not null && UserRecord.Decode(stored) is { } record
+            ?
+            [
+                .. record
+                    .Rows.Except(SessionAge.FindOlder(record.Rows, beforeMs, _records.NowMs))
+                    .Where(row => record.LastRowOf(row.Digest) == row),
+            ]
+            : [];
 
     /// <summary>The records keep the alarm quiet. A full disk has no room for them, and must not stop the deletes.</summary>
     private async Task DeleteAsync(SessionKey[] names)

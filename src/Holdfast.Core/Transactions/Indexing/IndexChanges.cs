@@ -102,7 +102,12 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
             // Where the index goes first, an earlier attempt of this login has left its row.
             var isRepeat =
                 !index.Tombstones.AreAtomic && earlier is { End: null } && nowMs - earlier.EnteredMs < Tombstone.OperatorLeadMs;
-            var own = row with { HasEnteredAtLogin = !hadUser && slot.Change == ChangeKind.Put };
+
+            // A page that has found this user logged in only changes the session's id.
+            var isNewId =
+                session.Value.Framework.HasConnectionPerPage
+                && slot.Requester.Notes?.LoadedOwners?.Owners.Contains(user.Owner) is true;
+            var own = row with { HasEnteredAtLogin = !hadUser && !isNewId && slot.Change == ChangeKind.Put };
             _entering.Add(new(slot, user, session.Value.Framework.Title, own, hadUser || isRepeat, label, others));
         }
 

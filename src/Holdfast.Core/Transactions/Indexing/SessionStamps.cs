@@ -69,6 +69,14 @@ internal static class SessionStamps
             NoteEnds(index, slot, nowMs);
         }
 
+        if (
+            slot is { Change: ChangeKind.Check, Basis: { } found, Requester.Notes: { } notes }
+            && (found.Owners is not null || (notes.LoadedOwners is not null && index.Recognizer.MayBeSession(slot.Key)))
+        )
+        {
+            notes.LoadedOwners = found.Owners;
+        }
+
         var stamp = slot.Change == ChangeKind.Put ? slot.Owners : slot.Owners ?? slot.Basis?.Owners;
         if (slot.Exists && stamp is not null)
         {

@@ -21,9 +21,16 @@ public sealed record UserSessions(
     long NowMs
 )
 {
+    public const string NoUserYet =
+        "Holdfast has found no user in any session yet. If users log in, name the attribute with their id in sessions.user_attribute.";
+
     public IEnumerable<UserSession> Live => Sessions.Where(session => session.IsLive);
 
-    public bool IsComplete => CompleteFromMs <= NowMs && !HasOverflowed;
+    public bool IsComplete => User is not null && CompleteFromMs <= NowMs && !HasOverflowed;
+
+    /// <summary>An empty answer would tell a site without <c>sessions.user_attribute</c> that its user is logged out.</summary>
+    /// <exception cref="OperationException">No application is known.</exception>
+    public UserSessions OfKnownApplication() => User is null ? throw new OperationException(NoUserYet, Outcome.Invalid) : this;
 
     /// <summary>For a request that should have ended all sessions.</summary>
     public static string DescribeOverflow(int ended) =>
@@ -76,7 +83,7 @@ public readonly struct UserOperations(UserIndex index, Transaction transaction)
     {
         var edit = Edit;
         transaction.NoteDone(Operation.Read);
-        var completeFromMs = Math.Max((await edit.ReadHeadAsync()).CompleteFromMs, index.Queue.GapUntilMs);
+        var completeFromMs = index.CompleteFromMs(await edit.ReadHeadAsync());
         if (application is not { } known)
         {
             return new(User: null, [], completeFromMs, HasOverflowed: false, transaction.NowMs);
@@ -118,7 +125,7 @@ public readonly struct UserOperations(UserIndex index, Transaction transaction)
         var count = End(found, static _ => true, EndCause.Operator, origin: null);
         if (found is { User.Owner: var owner } and ({ Sessions: [_, ..] } or { HasOverflowed: true }))
         {
-            Edit[owner] = UserRecord.Empty;
+            Edit[owner] = UserRecord.Empty with { OverflowUntilMs = found.HasOverflowed ? Edit[owner].OverflowUntilMs : 0 };
             transaction.IndexChanges.Demand(Changes.Deletes);
         }
 
@@ -163,12 +170,11 @@ public readonly struct UserOperations(UserIndex index, Transaction transaction)
         using var value = transaction.Calls.EntryOf(await transaction.Calls.ReadAsync(key), key)?.Value;
         if (value is not null && index.Recognize(key, value.Entry) is { } session)
         {
-            var guard = index
-                .Finder.Find(session)
-                .Where(login => login.Id == question.Id)
-                .Select(login => login.Guard)
-                .FirstOrDefault();
-            return UserIndex.ApplicationOf(key, session.Framework) with { Guard = question.Guard ?? guard ?? "" };
+            var usual = UserIndex.ApplicationOf(key, session.Framework);
+            var own = index.UsersOf(key, session).Where(user => user.Owner == user.Application.OwnerOf(question.Id)).ToList();
+            return question.Guard is { } guard ? usual with { Guard = guard }
+                : own is [var only] ? only.Application
+                : (question with { Prefix = usual.Prefix }).Choose(head, transaction.NowMs);
         }
 
         var name = Encoding.UTF8.GetString(Databases.NameOf(key).Span);

@@ -44,7 +44,7 @@ internal static class UserCommands
     private static async ValueTask<Reply> ListAsync(Call call)
     {
         var options = Options.Of(call);
-        var (found, labels) = (await FindAsync(call, options), call.Transaction.Users.Labels);
+        var (found, labels) = ((await FindAsync(call, options)).OfKnownApplication(), call.Transaction.Users.Labels);
         return Reply.Array([
             .. found.Live.Select(session =>
                 Reply.Map(
@@ -72,7 +72,7 @@ internal static class UserCommands
     private static async ValueTask<Reply> EndAsync(Call call)
     {
         var options = Options.Of(call, isEnd: true);
-        var found = await FindAsync(call, options);
+        var found = (await FindAsync(call, options)).OfKnownApplication();
         var count = call.Transaction.Users.End(
             found,
             UserOperations.Choose(options.Handle, options.SparesCurrent ? options.Current : null),

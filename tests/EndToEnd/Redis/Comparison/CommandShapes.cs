@@ -22,12 +22,19 @@ internal static class CommandShapes
     private const string Aggregate = "AGGREGATE,SUM|AGGREGATE,MIN|AGGREGATE,MAX?";
     private const string AddUnscored = "; ZADD unscored 0 member 0 member 0 member";
 
-    /// <summary>All commands but those for moves and for the proxy, which Redis lacks. <see cref="MessageComparison"/> has those for messages.</summary>
+    /// <summary>All commands but those for moves, users and the proxy, which Redis lacks. <see cref="MessageComparison"/> has those for messages.</summary>
     public static IReadOnlyList<string> Compared { get; } =
     [
         .. CommandTable
             .All.Select(command => command.Name)
-            .Except(["EXPORTKEYS", "EXPORTPAGES", "EXPORTSEALED", "PROXY", .. MessageCommands.Rows.Select(row => row.Name)])
+            .Except([
+                "EXPORTKEYS",
+                "EXPORTPAGES",
+                "EXPORTSEALED",
+                "PROXY",
+                "SESSIONS",
+                .. MessageCommands.Rows.Select(row => row.Name),
+            ])
             .Except(["BGSAVE", "LASTSAVE", "WAIT"]), // their replies depend on backups and replicas, and have their own tests
     ];
 

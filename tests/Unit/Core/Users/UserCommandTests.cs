@@ -160,7 +160,9 @@ public sealed class UserCommandTests
         await site.AskAsync("SETEX", keys[0], "7200", LaravelSessionOf("web"));
         await site.AskAsync("SETEX", keys[1], "7200", LaravelSessionOf("web_admin"));
 
-        await site.Client.ExpectAsync("17", keys[0]);
+        Assert.Matches("^-ERR .*guard 'web' .*guard 'web_admin'", await site.AskAsync("SESSIONS", "END", "17"));
+        Assert.Matches("^-ERR .*several", await site.AskAsync("SESSIONS", "END", "17", "EXCEPT", $"{keys[1][..^1]}X"));
+        Assert.Equal(HandleOf(keys[0]), Assert.Single(await site.Client.ListAsync("17", "GUARD", "web")).Handle);
         Assert.Equal(HandleOf(keys[1]), Assert.Single(await site.Client.ListAsync("17", "CURRENT", keys[1])).Handle);
         Assert.Equal(":1\r\n", await site.AskAsync("SESSIONS", "END", "17", "GUARD", "web_admin"));
         Assert.Equal((true, false), (await site.Client.HasAsync(keys[0]), await site.Client.HasAsync(keys[1])));

@@ -26,6 +26,7 @@ public sealed class UserIndexTests
         };
         await using var site = await UserSite.StartAsync(recorder: store);
         await site.Client.UntilCompleteAsync();
+        changesOfIndex.Clear();
         var key = await site.Client.LogInAsync("17", "a");
         var reads = 0;
         store.BeforeSingleRead = read => Task.FromResult(read.Equals(RecordKeyOf("17")) ? Interlocked.Increment(ref reads) : 0);
@@ -65,6 +66,7 @@ public sealed class UserIndexTests
         Assert.Matches("^-ERR .*sessions.user_index", await site.AskAsync("SESSIONS", "LIST", "17"));
         await site.RestartAsync();
         await UntilStatusAsync(site, "Incomplete until");
+        await site.Client.LogInAsync("18", "new");
         await site.Client.ExpectAsync("17");
 
         await site.AskAsync("GET", used);
@@ -86,13 +88,34 @@ public sealed class UserIndexTests
         await site.AskAsync("SET", key, Session, "EX", "3600");
         await site.AskAsync("GET", key);
         await UntilStatusAsync(site, "set sessions.user_attribute");
+        Assert.Matches("^-ERR .*sessions.user_attribute", await site.AskAsync("SESSIONS", "END", "17", "CURRENT", key));
+        Assert.Equal(":0\r\n", await site.AskAsync("SESSIONS", "COMPLETE", "17"));
 
         await site.RestartAsync(options => options.UserIndex.Attributes = ["account.id"]);
         await UntilStatusAsync(site, "Incomplete until");
         await site.AskAsync("GET", key);
 
-        await Eventually.TrueAsync(async () => await site.Client.ListAsync("17") is [_], "the session");
+        await Eventually.TrueAsync(async () => await site.AskAsync("SESSIONS", "LIST", "17") is ['*', '1', ..], "the session");
         Assert.DoesNotContain("user_attribute", await site.Server.ReadStatusAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task With_another_attribute_each_session_enters_again()
+    {
+        await using var site = await UserSite.StartAsync(options => options.UserIndex.Attributes = ["uid"]);
+        await site.Client.UntilCompleteAsync();
+        var key = KeyOf("a");
+        await site.AskAsync("SET", key, """{"cookie":{"originalMaxAge":null},"uid":9,"account":{"_id":5}}""", "EX", "7200");
+
+        await site.RestartAsync(options => options.UserIndex.Attributes = ["account"]);
+
+        Assert.Equal(":0\r\n", await site.AskAsync("SESSIONS", "COMPLETE", "5"));
+        await UntilStatusAsync(site, "Incomplete until");
+        site.Pass(3700);
+        Assert.Equal(":0\r\n", await site.AskAsync("SESSIONS", "COMPLETE", "5"));
+        await site.AskAsync("GET", key);
+        await Eventually.TrueAsync(async () => await site.Client.ListAsync("5") is [_], "the session");
+        await site.Client.ExpectAsync("9");
     }
 
     [Fact]
@@ -114,6 +137,16 @@ public sealed class UserIndexTests
             await site.AskAsync("SESSIONS", "END", "kiosk"),
             StringComparison.Ordinal
         );
+        await site.OperateAsync(
+            "end",
+            new
+            {
+                user = "kiosk",
+                ends = true,
+                erases = true,
+            }
+        );
+        Assert.Equal(":0\r\n", await site.AskAsync("SESSIONS", "COMPLETE", "kiosk"));
         Assert.Equal(":5\r\n", await site.AskAsync(["EXISTS", .. keys]));
     }
 

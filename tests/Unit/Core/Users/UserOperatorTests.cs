@@ -92,6 +92,40 @@ public sealed class UserOperatorTests
             (await site.AskAsync("EXISTS", old, guest), await site.AskAsync("EXISTS", young, "counter"))
         );
         await site.ExpectEndsAsync("17", null, "operator");
+
+        site.Pass(60);
+        await site.OperateAsync("end-all", new { database = 0 });
+        var story = $"{await site.OperateAsync("why", new { user = "17" })}";
+        Assert.Matches("(?s)end-all.*together with all older sessions", story);
+    }
+
+    [Theory]
+    [InlineData("sess:", "GET old|DEL old|SET new")] // Express
+    [InlineData("sess:", "GET old|SET new|DEL old")] // Django
+    [InlineData("PHPREDIS_SESSION:", "GET old|SET old|GET new|SET new")]
+    public async Task A_session_from_before_a_time_does_not_escape_through_a_new_id(string prefix, string page)
+    {
+        await using var site = await UserSite.StartAsync(options => options.UserIndex.Attributes = ["user"]);
+        var value = prefix == "sess:" ? SessionOf("17") : "user|i:17;";
+        await site.AskAsync("SET", KeyFor("old"), value, "EX", "3600");
+        site.Pass(300);
+        var before = site.Time.GetUtcNow();
+        site.Pass(300);
+        foreach (var words in page.Split('|').Select(command => command.Split(' ')))
+        {
+            await site.AskAsync([
+                words[0],
+                KeyFor(words[1]),
+                .. words[0] == "SET" ? [value, "EX", "3600"] : Array.Empty<string>(),
+            ]);
+        }
+
+        await site.ExpectEndsAsync("17", null, prefix == "sess:" ? "login" : null);
+        await site.OperateAsync("end", new { before, ends = true });
+
+        Assert.Equal(":0\r\n", await site.AskAsync("EXISTS", KeyFor("old"), KeyFor("new")));
+
+        string KeyFor(string name) => $"{prefix}{name}8sl2mq9xp4vb7nr1ty6wz0cf5hg3a";
     }
 
     [Fact]
