@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Holdfast.Observing;
 using Holdfast.Records;
 using Holdfast.Storage;
@@ -20,8 +19,8 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     /// <summary>A store without snapshots needs a round trip for each session, so it gets this many at a time.</summary>
     private const int ReadsAtOnce = 16;
 
-    private ImmutableDictionary<UInt128, Edited<UserRecord>> _users = ImmutableDictionary<UInt128, Edited<UserRecord>>.Empty;
-    private ImmutableList<EndedSession> _ended = [];
+    private Dictionary<UInt128, Edited<UserRecord>> _users = [];
+    private List<EndedSession> _ended = [];
     private Edited<IndexHead>? _head;
 
     /// <summary>Call <see cref="ReadHeadAsync"/> first.</summary>
@@ -34,7 +33,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     /// <summary>The keys of the users' records that were read.</summary>
     public IEnumerable<SessionKey> Keys => _users.Values.Select(user => user.Stored.Key);
 
-    public bool HasChanges => _head is { IsChanged: true } || _users.Values.Any(user => user.IsChanged) || !_ended.IsEmpty;
+    public bool HasChanges => _head is { IsChanged: true } || _users.Values.Any(user => user.IsChanged) || _ended.Count > 0;
 
     private IEntryStore Store => index.Store;
 
@@ -42,11 +41,17 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     public UserRecord this[UInt128 owner]
     {
         get => _users[owner].Now;
-        set => _users = _users.SetItem(owner, _users[owner] with { Now = value });
+        set => _users[owner] = _users[owner] with { Now = value };
     }
 
     /// <summary>Returns an edit that goes on from here, and leaves this one as it is.</summary>
-    public IndexEdit Fork() => (IndexEdit)MemberwiseClone();
+    public IndexEdit Fork() =>
+        new(index, read, cancellationToken)
+        {
+            _users = new(_users),
+            _ended = [.. _ended],
+            _head = _head,
+        };
 
     /// <summary>Returns a new head if the storage has none. Its epoch makes all sessions enter again.</summary>
     public async ValueTask<IndexHead> ReadHeadAsync()
@@ -70,7 +75,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
                 isDamaged ? UserRecord.Empty with { OverflowUntilMs = Store.NowMs + AfterDamageMs }
                 : stored.Bytes is null ? UserRecord.Empty
                 : UserRecord.Decode(stored.Bytes) ?? throw LaterVersion();
-            _users = _users.Add(owner, new(stored, isDamaged, record, record));
+            _users.Add(owner, new(stored, isDamaged, record, record));
         }
 
         return this[owner];
@@ -80,7 +85,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     public async ValueTask<IReadOnlyList<UserSession>> LookAsync(UInt128 owner, int database)
     {
         var rows = (await ReadAsync(owner)).Rows;
-        var lastRows = rows.Reverse().DistinctBy(row => Convert.ToHexString(row.Digest)).ToList();
+        var lastRows = Enumerable.Reverse(rows).DistinctBy(row => Convert.ToHexString(row.Digest)).ToList();
         Dictionary<IndexedSession, UserSession> found = new(ReferenceEqualityComparer.Instance);
         foreach (var some in lastRows.Chunk(index.HasStamps ? UserRecord.MaxRows : ReadsAtOnce))
         {
@@ -114,7 +119,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
                 && session.Row.CoveredUntilMs + Tombstone.LongestFinalMs > nowMs;
             if (session.IsLive || mayComeBack)
             {
-                _ended = _ended.Add(new(session, index.AddressOf(database, session.Row.Name), session.IsLive ? origin : null));
+                _ended.Add(new(session, index.AddressOf(database, session.Row.Name), session.IsLive ? origin : null));
                 this[owner] = this[owner]
                     .Change(session.Row.Digest, _ => session.Row with { End = session.Row.End ?? new(cause, nowMs) });
                 count += session.IsLive ? 1 : 0;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Holdfast.Storage;
 
@@ -12,7 +11,7 @@ public sealed record KnownApplication(Application Application, string Framework,
 /// <summary>An operator has ended all sessions from before a time.</summary>
 public readonly record struct BulkEnd(long AtMs, long BeforeMs);
 
-/// <summary>What the index of users knows about itself. Immutable, and it does no I/O.</summary>
+/// <summary>What the index of users knows about itself. Nobody changes a head or its list, and it does no I/O.</summary>
 /// <remarks>It is stored as a byte for the version, and then its members in their order, as <see cref="BinaryWriter"/> writes them.</remarks>
 /// <param name="Epoch">Random, and never 0. Only the stamps with this epoch have rows.</param>
 /// <param name="CompleteFromMs">By then, each session without a row has either entered or expired.</param>
@@ -25,7 +24,7 @@ public sealed record IndexHead(
     string Attributes,
     bool HasMoreApplications,
     BulkEnd BulkEnd,
-    ImmutableList<KnownApplication> Applications
+    List<KnownApplication> Applications
 )
 {
     /// <summary>Sessions may be missing, and nobody has found out yet how long they can live.</summary>
@@ -91,8 +90,8 @@ public sealed record IndexHead(
             return this;
         }
 
-        var others = Applications.RemoveAll(one =>
-            one == known || (Applications.Count >= MaxApplications && one.InUseUntilMs + Coverage.HistoryMs < nowMs)
+        var others = Applications.FindAll(one =>
+            one != known && (Applications.Count < MaxApplications || one.InUseUntilMs + Coverage.HistoryMs >= nowMs)
         );
         if (others.Count >= MaxApplications || application.Prefix.Length + application.Guard.Length > MaxNameLength)
         {
@@ -102,7 +101,7 @@ public sealed record IndexHead(
         // All logins share this record, so the margin lets only one of them a day change it.
         return this with
         {
-            Applications = others.Add(new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)),
+            Applications = [.. others, new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)],
         };
     }
 

@@ -1,14 +1,13 @@
-using System.Collections.Immutable;
 using Holdfast.Storage;
 
 namespace Holdfast.Users;
 
-/// <summary>The sessions of one user, the oldest first. Immutable, and it does no I/O.</summary>
+/// <summary>The sessions of one user, the oldest first. Nobody changes a record or its list, and it does no I/O.</summary>
 /// <remarks>
 /// It is stored as a byte for the version, the three numbers below, and the rows, all as <see cref="BinaryWriter"/> writes them.
 /// An id that an application uses again has several rows, and only its last one can be live.
 /// </remarks>
-public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
+public sealed record UserRecord(List<IndexedSession> Rows)
 {
     /// <summary>Further sessions stay valid, but get no row. An account that a thousand devices share must not log them out.</summary>
     public const int MaxRows = 1000;
@@ -76,7 +75,7 @@ public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
         && changed != Rows[index]
             ? this with
             {
-                Rows = Rows.SetItem(index, changed),
+                Rows = RowsWith(index, changed),
             }
             : this;
 
@@ -96,14 +95,14 @@ public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
                 End = row.End ?? new(EndCause.Unknown, session.EnteredMs, IsExact: false),
             }
         );
-        var rows = record.Rows.RemoveAll(row => row.KeptUntilMs <= session.EnteredMs);
-        rows = rows.Count >= MaxRows && earlier is not null ? rows.RemoveAll(row => row.IsOf(session.Digest)) : rows;
+        var rows = record.Rows.FindAll(row => row.KeptUntilMs > session.EnteredMs);
+        rows = rows.Count >= MaxRows && earlier is not null ? rows.FindAll(row => !row.IsOf(session.Digest)) : rows;
         if (rows.Count < MaxRows)
         {
             // An older stamp of this id can still be written back, and relies on the earlier row.
             return record with
             {
-                Rows = rows.Add(earlier is null ? session : session with { CoveredUntilMs = Longer(earlier, session) }),
+                Rows = [.. rows, earlier is null ? session : session with { CoveredUntilMs = Longer(earlier, session) }],
             };
         }
 
@@ -124,7 +123,7 @@ public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
         return index >= 0 && Rows[index].End is not { IsExact: true }
             ? this with
             {
-                Rows = Rows.SetItem(index, Rows[index] with { End = end }),
+                Rows = RowsWith(index, Rows[index] with { End = end }),
             }
             : this;
     }
@@ -149,9 +148,11 @@ public sealed record UserRecord(ImmutableList<IndexedSession> Rows)
             .Where(session => session.Row.End is { } end && (end.IsDelete || end.AtMs + SeenSessions.LongestTrustMs < nowMs))
             .OrderByDescending(session => session.Row.End!.Value.AtMs)
             .Skip(MaxEndedRows);
-        ImmutableList<IndexedSession> rows = [.. sessions.Except(droppable).Select(session => session.Row)];
+        List<IndexedSession> rows = [.. sessions.Except(droppable).Select(session => session.Row)];
         return this with { Rows = rows, TidiedAtMs = nowMs, RowsWhenTidied = rows.Count };
     }
+
+    private List<IndexedSession> RowsWith(int index, IndexedSession row) => new(Rows) { [index] = row };
 
     private static IndexedSession Extend(IndexedSession row, IndexedSession session) =>
         row.End is null && Longer(row, session) == row.CoveredUntilMs
