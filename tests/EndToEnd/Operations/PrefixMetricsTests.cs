@@ -31,7 +31,7 @@ public sealed class PrefixMetricsTests
 
     private static async Task SaveAgainAsync(HoldfastProcess first, HoldfastProcess second)
     {
-        const string Key = "centralauth%3Asession%3Asecret";
+        const string Key = "centralauth%3Asession%3Ahunter2";
         using HttpClient http = new();
         (await http.PostAsync(new Uri(first.Sessions, Key), new StringContent("same"))).EnsureSuccessStatusCode();
 
@@ -50,6 +50,6 @@ public sealed class PrefixMetricsTests
             ],
             line => Assert.Contains($"\nholdfast_prefix_{line}", metrics, StringComparison.Ordinal)
         );
-        Assert.DoesNotContain("secret", metrics, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", metrics, StringComparison.Ordinal);
     }
 }

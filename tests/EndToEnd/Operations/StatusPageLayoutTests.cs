@@ -42,7 +42,7 @@ public sealed class StatusPageLayoutTests
             document.body.dataset.fillsGraph = box('#users path').width > box('#users svg').width / 2;
             document.body.style.width = '296px'; // a small phone: the browser's window cannot be so narrow
             document.body.dataset.fitsPhone = document.body.scrollWidth <= document.body.clientWidth;
-            document.querySelector('summary').click(); // it must stay open through the next refresh
+            document.querySelector('#refusals summary').click(); // it must stay open through the next refresh
           }, 1000);
         </script>
         """;
@@ -81,7 +81,7 @@ public sealed class StatusPageLayoutTests
         Assert.Contains("at http://app1/ and redis://app1:6379", page, StringComparison.Ordinal);
         Assert.Contains("Refused requests: 30,", page, StringComparison.Ordinal);
         Assert.Matches("(?s)&lt;b&gt;warning 0.*More warnings: 5.*Storage</h2>.*&lt;b&gt;warning 1.*warning 5", page);
-        Assert.Equal(3, page.AsSpan().Count("<details"));
+        Assert.Equal(3, page.AsSpan(page.IndexOf("id=\"refusals\"", StringComparison.Ordinal)).Count("<details"));
         Assert.Matches(
             @"open=""""><summary[^>]*><span[^>]*>10 refused: &lt;b&gt;cause 0 \(and 4 more\).*?>&lt;b&gt;remedy 0<.*cause 12",
             page

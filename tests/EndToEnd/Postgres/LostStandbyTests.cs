@@ -55,7 +55,8 @@ public sealed class LostStandbyTests : IAsyncLifetime
         await using HoldfastProcess holdfast = await HoldfastProcess.StartOnPostgresAsync(
             Url,
             ("HOLDFAST__CANARY__INTERVAL", "0s"),
-            ("HOLDFAST__SESSION_LOSS__SENTINEL_INTERVAL", "0s")
+            ("HOLDFAST__SESSION_LOSS__SENTINEL_INTERVAL", "0s"),
+            ("HOLDFAST__SESSIONS__USER_INDEX", "false") // its first write would wait for the standby too, and lock its row
         );
         await using RedisSocket client = await RedisSocket.ConnectAsync(holdfast.Redis!);
         await client.AskAsync("SET", "a", "v");

@@ -100,6 +100,18 @@ public sealed class UserIndexTests
     }
 
     [Fact]
+    public async Task In_the_place_of_Kask_the_index_is_off_unless_the_operator_asks_for_it()
+    {
+        await using var site = await UserSite.StartAsync(options => options.Service.ReplacesKask = true);
+        await site.Client.LogInAsync("17", "a");
+        Assert.Matches("^-ERR .*is off", await site.AskAsync("SESSIONS", "LIST", "17"));
+
+        await site.RestartAsync(options => (options.Service.ReplacesKask, options.UserIndex.IsIndexed) = (true, true));
+
+        await site.Client.ExpectAsync("17", await site.Client.LogInAsync("17", "b"));
+    }
+
+    [Fact]
     public async Task With_another_attribute_each_session_enters_again()
     {
         await using var site = await UserSite.StartAsync(options => options.UserIndex.Attributes = ["uid"]);
