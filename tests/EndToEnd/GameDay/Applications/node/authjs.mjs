@@ -17,7 +17,7 @@ function call(visit, path, { form, ...options } = {}) {
 const readUser = async (visit, options) => (await (await call(visit, 'session', options)).json())?.user.email.split('@')[0];
 
 serve({
-  '/': readUser,
+  '/': (visit) => readUser(visit),
   '/login': async (visit) => {
     let link;
     const providers = [{ id: 'mail', name: 'Mail', type: 'email', sendVerificationRequest: ({ url }) => void (link = url) }];
