@@ -120,7 +120,7 @@ public sealed class PodTests
         string program = Path.Combine(AppContext.BaseDirectory, "lab.dll");
         var lab = host.Start("dotnet", program, "up", "--dc", "eqiad=3", "--auth", $"holdfast:{Password}", "--tls", folder.Path);
         await Eventually.TrueAsync(
-            () => lab.HasExited || lab.Printed.Contains("control API: ", StringComparison.Ordinal),
+            () => lab.HasExited || new FileInfo(folder.Combine("ca.pem")) is { Exists: true, Length: > 0 },
             "the lab"
         );
         Assert.False(lab.HasExited, lab.Printed);

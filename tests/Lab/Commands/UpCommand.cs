@@ -19,11 +19,11 @@ internal static class UpCommand
             command.Add(option);
         }
 
-        command.SetAction((parsed, cancellation) => RunAsync(settings.Read(parsed), cancellation));
+        command.SetAction((parsed, cancellation) => RunAsync(settings.Read(parsed), parsed.GetValue(settings.TlsFolder), cancellation));
         return command;
     }
 
-    private static async Task<int> RunAsync(ClusterOptions options, CancellationToken cancellation)
+    private static async Task<int> RunAsync(ClusterOptions options, string? tlsFolder, CancellationToken cancellation)
     {
         var clock = TimeProvider.System;
         var scheduler = new Scheduler(seed: 1, clock.GetUtcNow() - LabCluster.WarmUp);
@@ -33,8 +33,9 @@ internal static class UpCommand
         using var logs = LoggerFactory.Create(log => log.SetMinimumLevel(LogLevel.Debug).AddSimpleConsole(console => console.SingleLine = true));
         CatchUp(scheduler, clock);
 
+        using var certificate = tlsFolder is null ? null : LabCertificates.Make(tlsFolder, cluster.Nodes.Select(node => node.Address.Address), clock.GetUtcNow());
         await using var driver = new RealTimeDriver(scheduler, clock);
-        await using var sockets = new SocketTransport(cluster, driver, new TransportOptions(), clock, logs.CreateLogger("lab"));
+        await using var sockets = new SocketTransport(cluster, driver, new TransportOptions { Certificate = certificate }, clock, logs.CreateLogger("lab"));
         try
         {
             await sockets.StartAsync().ConfigureAwait(false);

@@ -19,7 +19,11 @@ internal sealed class UpSettings
 
     private readonly Option<int> port = new("--port") { Description = "Every node's port.", DefaultValueFactory = _ => 9042 };
 
-    public IEnumerable<Option> All => [datacenters, firstAddress, port];
+    private readonly Option<string?> auth = new("--auth") { Description = "Demands this login, as user:password." };
+
+    public Option<string?> TlsFolder { get; } = new("--tls") { Description = "Turns TLS on, and writes ca.pem into this folder." };
+
+    public IEnumerable<Option> All => [datacenters, firstAddress, port, auth, TlsFolder];
 
     public ClusterOptions Read(ParseResult parsed)
     {
@@ -46,6 +50,12 @@ internal sealed class UpSettings
             Datacenters = chosen,
             BaseAddress = firstAddress.Of(parsed),
             Port = number,
+            Credentials = parsed.GetValue(auth)?.Split(':', 2) switch
+            {
+                null => null,
+                [var user, var password] => new(user, password),
+                _ => throw new CommandMistake("--auth: a user and a password, as user:password"),
+            },
             Latency = LatencyModel.NoLocal,
         };
     }
