@@ -6,7 +6,7 @@ namespace Holdfast.Storage;
 /// <summary>What is readable of a live entry without its key.</summary>
 /// <param name="Name">As <see cref="SealedEntry.Name"/>.</param>
 /// <param name="EndsAtMs">0 for never.</param>
-public readonly record struct StoredHead(byte[] Name, long EndsAtMs, EntryHeader Header)
+public sealed record StoredHead(byte[] Name, long EndsAtMs, EntryHeader Header)
 {
     public ulong Hash => BinaryPrimitives.ReadUInt64BigEndian(Name);
 

@@ -42,6 +42,6 @@ public readonly record struct RecognizedSession(Framework Framework, bool IsCert
             : LoginAttributes
                 .Find(Value.Fields is { } hash ? format.Read(hash.Pairs) : format.Read(Value.Text), format.Sections, logins)
                 .Find(login => login.Guard is "")
-                .Id;
+                ?.Id;
     }
 }

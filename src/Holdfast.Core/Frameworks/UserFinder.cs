@@ -18,10 +18,7 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
 
     /// <summary>The fields by which a large hash is recognized as a session, and those that can have its user.</summary>
     public ReadOnlyMemory<byte>[] FieldsOfLargeHash =>
-        field ??= [
-            .. ValueMarks.FieldsOfHashes,
-            .. FrameworkTable.All.SelectMany(row => SearchOf(row).Fields ?? []).Select(name => (ReadOnlyMemory<byte>)name),
-        ];
+        field ??= [.. ValueMarks.FieldsOfHashes, .. FrameworkTable.All.SelectMany(row => SearchOf(row).Fields ?? [])];
 
     /// <summary>Returns none for a guest, and for a value that cannot be read.</summary>
     public IReadOnlyList<Login> Find(in RecognizedSession session)
@@ -60,9 +57,12 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
 
         if (search.Fields is null)
         {
-            return hash.Pairs.Aggregate(seed, static (sum, pair) =>
-                KeyNames.Hash(pair.Value.Span, KeyNames.Hash(pair.Field.Span, sum))
-            );
+            foreach (var (field, value) in hash.Pairs)
+            {
+                seed = KeyNames.Hash(value.Span, KeyNames.Hash(field.Span, seed));
+            }
+
+            return seed;
         }
 
         foreach (var name in search.Fields)

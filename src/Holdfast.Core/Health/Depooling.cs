@@ -117,5 +117,6 @@ public sealed class Depooling(string file)
     private sealed record Shared(RecordStore Records, SessionKey Key, TimeProvider Time);
 }
 
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(Depooled))]
 internal sealed partial class DepooledJson : JsonSerializerContext;

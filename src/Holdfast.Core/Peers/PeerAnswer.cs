@@ -18,7 +18,8 @@ public sealed record PeerAnswer(string Id, string Place, PeerState State)
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
     RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
+    RespectRequiredConstructorParameters = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata
 )]
 [JsonSerializable(typeof(PeerAnswer))]
 [JsonSerializable(typeof(List<InstanceRow>))]

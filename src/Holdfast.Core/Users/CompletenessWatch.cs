@@ -144,7 +144,7 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
                 var page = await listing.ListAsync(database, cursor, EntriesPerPage, cancellationToken);
                 page.Result.ThrowIfFailed();
                 var unindexed = (page.Heads ?? []).Where(head => head.MayBeSession && !HasRow(head, epoch));
-                lastMs = unindexed.Select(head => EndOfGap(head.EndsAtMs, Store.NowMs)).Append(lastMs).Max();
+                lastMs = unindexed.Aggregate(lastMs, (last, head) => Math.Max(last, EndOfGap(head.EndsAtMs, Store.NowMs)));
                 cursor = page.Cursor;
             } while (cursor != 0 && index.Obstacle is null);
         }

@@ -19,7 +19,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     /// <summary>A store without snapshots needs a round trip for each session, so it gets this many at a time.</summary>
     private const int ReadsAtOnce = 16;
 
-    private Dictionary<UInt128, Edited<UserRecord>> _users = [];
+    private List<Edited<UserRecord>> _users = [];
     private List<EndedSession> _ended = [];
     private Edited<IndexHead>? _head;
 
@@ -31,24 +31,24 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     }
 
     /// <summary>The keys of the users' records that were read.</summary>
-    public IEnumerable<SessionKey> Keys => _users.Values.Select(user => user.Stored.Key);
+    public IEnumerable<SessionKey> Keys => _users.Select(user => user.Stored.Key);
 
-    public bool HasChanges => _head is { IsChanged: true } || _users.Values.Any(user => user.IsChanged) || _ended.Count > 0;
+    public bool HasChanges => _head is { IsChanged: true } || _users.Any(user => user.IsChanged) || _ended.Count > 0;
 
     private IEntryStore Store => index.Store;
 
     /// <summary>Call <see cref="ReadAsync"/> first.</summary>
     public UserRecord this[UInt128 owner]
     {
-        get => _users[owner].Now;
-        set => _users[owner] = _users[owner] with { Now = value };
+        get => _users[PlaceOf(owner)].Now;
+        set => _users[PlaceOf(owner)] = _users[PlaceOf(owner)] with { Now = value };
     }
 
     /// <summary>Returns an edit that goes on from here, and leaves this one as it is.</summary>
     public IndexEdit Fork() =>
         new(index, read, cancellationToken)
         {
-            _users = new(_users),
+            _users = [.. _users],
             _ended = [.. _ended],
             _head = _head,
         };
@@ -68,14 +68,14 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
 
     public async ValueTask<UserRecord> ReadAsync(UInt128 owner)
     {
-        if (!_users.ContainsKey(owner))
+        if (PlaceOf(owner) < 0)
         {
             var (stored, isDamaged) = await ReadRecordAsync(UserRecord.KeyOf(owner));
             var record =
                 isDamaged ? UserRecord.Empty with { OverflowUntilMs = Store.NowMs + AfterDamageMs }
                 : stored.Bytes is null ? UserRecord.Empty
                 : UserRecord.Decode(stored.Bytes) ?? throw LaterVersion();
-            _users.Add(owner, new(stored, isDamaged, record, record));
+            _users.Add(new(stored, isDamaged, record, record) { Owner = owner });
         }
 
         return this[owner];
@@ -90,10 +90,11 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         foreach (var some in lastRows.Chunk(index.HasStamps ? UserRecord.MaxRows : ReadsAtOnce))
         {
             var keys = Array.ConvertAll(some, row => index.AddressOf(database, row.Name));
-            foreach (var (place, (entry, expired)) in (await ReadSessionsAsync(keys)).Index())
+            var reads = await ReadSessionsAsync(keys);
+            for (var place = 0; place < reads.Length; place++)
             {
-                using var value = entry?.Value;
-                found[some[place]] = Judge(some[place], owner, keys[place], entry, expired);
+                using var value = reads[place].Entry?.Value;
+                found[some[place]] = Judge(some[place], owner, keys[place], reads[place].Entry, reads[place].Expired);
             }
         }
 
@@ -137,7 +138,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
             yield return _head.IfUnchanged(OwnRecord.Put(IndexHead.Key, _head.Now.Encode(), endsAtMs: 0));
         }
 
-        foreach (var user in _users.Values)
+        foreach (var user in _users)
         {
             yield return user.IfUnchanged(
                 !user.IsChanged ? new(ChangeKind.Check, user.Stored.Key)
@@ -148,23 +149,25 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     }
 
     /// <summary>The tombstones of the ended sessions. They last at least as long as those of <c>holdfast sessions end</c>.</summary>
-    public IEnumerable<Change> ListTombstones()
+    public List<Change> ListTombstones()
     {
         var nowMs = Store.NowMs;
         var untilMs = nowMs + Math.Max((long)index.Tombstones.Final.Ttl.TotalMilliseconds, Tombstone.OperatorLeadMs);
-        return _ended.Select(ended =>
+        return _ended.ConvertAll(ended =>
             Tombstones.FinalPutOf(Tombstones.FinalKeyOf(ended.Session.Row.Digest), new(TombstoneKind.Final, nowMs), untilMs)
         );
     }
 
     /// <summary>The records that tell the alarm and <c>holdfast sessions why</c> that these sessions were not lost.</summary>
-    public IEnumerable<Change> ListHistory() =>
-        from ended in _ended
-        where ended.Origin is not null
-        select index.History.PutOf(ended.Address, new(RecordKind.Deleted, Store.NowMs) { By = ended.Origin!, Keys = 1 });
+    public List<Change> ListHistory() =>
+        _ended
+            .FindAll(ended => ended.Origin is not null)
+            .ConvertAll(ended =>
+                index.History.PutOf(ended.Address, new(RecordKind.Deleted, Store.NowMs) { By = ended.Origin!, Keys = 1 })
+            );
 
-    public IEnumerable<Change> ListDeletes() =>
-        _ended.Select(ended => new Change(ChangeKind.Delete, ended.Address)
+    public List<Change> ListDeletes() =>
+        _ended.ConvertAll(ended => new Change(ChangeKind.Delete, ended.Address)
         {
             LeadSeconds = ended.Session.NeedsLaterDelete ? (ushort)index.Tombstones.Final.Ttl.TotalSeconds : default,
         });
@@ -173,6 +176,8 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         StoreFailedException.Of(
             WriteResult.Permanent("the index of users has the format of a later version: upgrade this instance")
         );
+
+    private int PlaceOf(UInt128 owner) => _users.FindIndex(user => user.Owner == owner);
 
     private UserSession Judge(IndexedSession row, UInt128 owner, SessionKey address, Entry? found, ExpiredEntry? expired)
     {
@@ -193,27 +198,33 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         return UserSession.Live(row, entry, Store.NowMs, needsLaterDelete);
     }
 
-    private async Task<IEnumerable<(Entry? Entry, ExpiredEntry? Expired)>> ReadSessionsAsync(SessionKey[] keys)
+    private async Task<EntryResult[]> ReadSessionsAsync(SessionKey[] keys)
     {
         if (index.HasStamps)
         {
             var snapshot = await Store.ReadManyAsync(keys, static (_, _) => false, cancellationToken);
             snapshot.Result.ThrowIfFailed();
-            return snapshot.Entries.Select((entry, place) => (entry, snapshot.Expired?[place]));
+            var results = new EntryResult[keys.Length];
+            for (var place = 0; place < keys.Length; place++)
+            {
+                results[place] = new(StoreStatus.Ok, snapshot.Entries[place]) { Expired = snapshot.Expired?[place] };
+            }
+
+            return results;
         }
 
-        var reads = await Task.WhenAll(keys.Select(key => read(key).AsTask()));
+        var reads = await Task.WhenAll(Array.ConvertAll(keys, key => read(key).AsTask()));
         if (Array.FindIndex(reads, one => one.Status is not (StoreStatus.Ok or StoreStatus.NotFound)) is >= 0 and var failed)
         {
             Array.ForEach(reads, one => one.Entry?.Value.Dispose());
             throw StoreFailedException.Of(reads[failed].Result);
         }
 
-        return reads.Select(one => (one.Entry, one.Expired));
+        return reads;
     }
 
     /// <summary>A damaged record counts as missing, because it must not keep its user from logging in.</summary>
-    private async ValueTask<(OwnRecord Record, bool IsDamaged)> ReadRecordAsync(SessionKey key)
+    private async ValueTask<ReadRecord> ReadRecordAsync(SessionKey key)
     {
         var found = await read(key);
         if (!found.IsDamaged)
@@ -221,17 +232,22 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
             found.Result.ThrowIfFailed();
         }
 
-        return (OwnRecord.Take(key, found.Entry), found.IsDamaged);
+        return new(OwnRecord.Take(key, found.Entry), found.IsDamaged);
     }
 
     /// <param name="Before">Null for a missing head.</param>
     private sealed record Edited<T>(OwnRecord Stored, bool IsDamaged, T? Before, T Now)
         where T : class
     {
+        /// <summary>0 for the head.</summary>
+        public UInt128 Owner { get; init; }
+
         public bool IsChanged => !ReferenceEquals(Before, Now);
 
         public Change IfUnchanged(Change change) => IsDamaged ? change : Stored.IfUnchanged(change);
     }
+
+    private sealed record ReadRecord(OwnRecord Record, bool IsDamaged);
 
     private sealed record EndedSession(UserSession Session, SessionKey Address, string? Origin);
 }

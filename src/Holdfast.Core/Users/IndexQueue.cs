@@ -25,20 +25,17 @@ public sealed class IndexQueue
     private const int MaxJobs = 20_000;
 
     private readonly Channel<IndexJob> _jobs = Channel.CreateBounded<IndexJob>(MaxJobs);
-    private readonly ConcurrentDictionary<IndexJob, bool> _waiting = [];
+    private readonly ConcurrentDictionary<IndexJob, IndexJob> _waiting = [];
     private long _gapUntilMs;
 
     public ChannelReader<IndexJob> Jobs => _jobs.Reader;
-
-    /// <summary>Whether all jobs are done.</summary>
-    public bool IsIdle => _waiting.IsEmpty;
 
     /// <summary>The latest expiry of a session that a commit has stored without its row; 0 for none.</summary>
     public long GapUntilMs => Volatile.Read(ref _gapUntilMs);
 
     public void Add(IndexJob job)
     {
-        if (_waiting.TryAdd(job, true) && !_jobs.Writer.TryWrite(job))
+        if (_waiting.TryAdd(job, job) && !_jobs.Writer.TryWrite(job))
         {
             NoteDone(job);
         }

@@ -26,8 +26,9 @@ public sealed record UserQuestion(string Id)
         : Id.Length > UserFinder.MaxIdLength ? $"the id of a user has at most {UserFinder.MaxIdLength} characters"
         : null;
 
-    public static string Describe(IReadOnlyCollection<Application> choices) =>
-        string.Join("; ", choices.Take(MaxNamedChoices)) + (choices.Count > MaxNamedChoices ? "; and more" : "");
+    public static string Describe(IReadOnlyCollection<KnownApplication> choices) =>
+        string.Join("; ", choices.Take(MaxNamedChoices).Select(known => known.Application.ToString()))
+        + (choices.Count > MaxNamedChoices ? "; and more" : "");
 
     /// <summary>The known applications that the caller may ask about, whatever their prefix and guard.</summary>
     public List<KnownApplication> ListVisible(IndexHead head) =>
@@ -57,14 +58,8 @@ public sealed record UserQuestion(string Id)
                 : throw new UserQuestionException("there are many applications", []),
             [var only] => only.Application,
             [] when visible is [] => null,
-            [] => throw new UserQuestionException(
-                "no such application has users",
-                visible.ConvertAll(known => known.Application)
-            ),
-            var several => throw new UserQuestionException(
-                "several applications have users",
-                several.ConvertAll(known => known.Application)
-            ),
+            [] => throw new UserQuestionException("no such application has users", visible),
+            var several => throw new UserQuestionException("several applications have users", several),
         };
     }
 
@@ -75,5 +70,5 @@ public sealed record UserQuestion(string Id)
 }
 
 /// <summary>The same id is another person in each application, so Holdfast refuses to guess which one is meant.</summary>
-public sealed class UserQuestionException(string cause, IReadOnlyList<Application> choices)
+public sealed class UserQuestionException(string cause, IReadOnlyList<KnownApplication> choices)
     : Exception(choices is [] ? cause : $"{cause}. The choices are: {UserQuestion.Describe(choices)}");

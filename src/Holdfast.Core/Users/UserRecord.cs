@@ -28,12 +28,14 @@ public sealed record UserRecord(List<IndexedSession> Rows)
 
     /// <summary>0 for never.</summary>
     public long ExpiresAtMs =>
-        Rows.Select(row => row.KeptUntilMs).Append(OverflowUntilMs + Coverage.HistoryMs).Max() is < OwnerStamp.Forever and var ms
+        Rows.Aggregate(OverflowUntilMs + Coverage.HistoryMs, (last, row) => Math.Max(last, row.KeptUntilMs))
+            is < OwnerStamp.Forever
+                and var ms
             ? ms
             : 0;
 
     public static SessionKey KeyOf(UInt128 owner) =>
-        RecordFamilies.UserSessions.KeyOf(FormattableString.Invariant($"{owner:x32}"));
+        RecordFamilies.UserSessions.KeyOf(FormattableString.Invariant($"{(ulong)(owner >> 64):x16}{(ulong)owner:x16}"));
 
     /// <summary>Returns null for the record of a later version.</summary>
     public static UserRecord? Decode(byte[] bytes)

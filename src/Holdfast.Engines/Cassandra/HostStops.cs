@@ -264,5 +264,6 @@ internal sealed class HostStops(CassandraSessionStore store, TimeProvider time) 
 /// <param name="HostId">A host that returns with a new address keeps it. Null in a clearance of an older Holdfast.</param>
 internal sealed record StopClaim(string Host, long Generation, DateTimeOffset At, Guid? HostId = null);
 
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(StopClaim))]
 internal sealed partial class StopClaimJson : JsonSerializerContext;

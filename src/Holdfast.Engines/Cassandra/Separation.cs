@@ -50,5 +50,6 @@ internal sealed record Separation(DateTimeOffset? Since, DateTimeOffset HintsDel
         ];
 }
 
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(Separation))]
 internal sealed partial class SeparationJson : JsonSerializerContext;

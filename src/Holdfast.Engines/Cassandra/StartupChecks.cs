@@ -23,7 +23,7 @@ internal enum Check
 /// <param name="Check">The check that found it.</param>
 /// <param name="Text">The problem and its remedy.</param>
 /// <param name="Subject">Tells the findings of one check apart. It stays the same while the figures in the text change.</param>
-internal readonly record struct Finding(Check Check, string Text, string Subject = "");
+internal sealed record Finding(Check Check, string Text, string Subject = "");
 
 /// <summary>The properties of a cluster that decide how long sessions live. Null means unknown.</summary>
 /// <param name="LocalDataCenter">The data centre of the coordinators.</param>

@@ -94,5 +94,6 @@ internal sealed class StandbyStops(PostgresSessionStore store, TimeProvider time
 /// <param name="StartedAt">The start of its server at that time; null if it did not answer.</param>
 internal sealed record StandbyClaim(string Host, DateTimeOffset? StartedAt, DateTimeOffset At);
 
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(StandbyClaim))]
 internal sealed partial class StandbyClaimJson : JsonSerializerContext;

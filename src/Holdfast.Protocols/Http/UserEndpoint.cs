@@ -79,8 +79,8 @@ public sealed class UserEndpoint
         // A misspelled or empty parameter must not end more sessions than the client has meant.
         if (
             allowed is null
-            || query.Any(one =>
-                !allowed.Contains(one.Key) || one.Value.Count != 1 || (one.Value == "" && one.Key is not ("prefix" or "guard"))
+            || query.Keys.Any(given =>
+                !allowed.Contains(given) || query[given].Count != 1 || (query[given] == "" && given is not ("prefix" or "guard"))
             )
         )
         {
@@ -144,21 +144,26 @@ public sealed class UserEndpoint
     {
         string? handle = context.Request.Query["handle"];
         var spared = context.Request.Query.ContainsKey("except") ? current : null;
-        UserRequest<(UserSessions, int)> request = new(_service, async users =>
+        UserRequest<UserSessions> request = new(_service, async users =>
         {
             var found = (await users.FindAsync(question, current)).OfKnownApplication();
-            return (
-                found,
-                users.End(found, UserOperations.Choose(handle, spared), EndCause.Application, Origins.OfApplication(origin))
-            );
+            return found with
+            {
+                Ended = users.End(
+                    found,
+                    UserOperations.Choose(handle, spared),
+                    EndCause.Application,
+                    Origins.OfApplication(origin)
+                ),
+            };
         });
-        var (found, count) = await request.AskAsync();
+        var found = await request.AskAsync();
         if (found.HasOverflowed && handle is null)
         {
-            return ProblemDetails.BadRequestWith(UserSessions.DescribeOverflow(count));
+            return ProblemDetails.BadRequestWith(UserSessions.DescribeOverflow(found.Ended));
         }
 
-        await AnswerAsync(context, new(found.IsComplete) { Ended = count });
+        await AnswerAsync(context, new(found.IsComplete) { Ended = found.Ended });
         return null;
     }
 
@@ -190,6 +195,9 @@ internal sealed record UserAnswer(bool Complete)
 /// <summary>Its times are seconds since the Unix epoch.</summary>
 internal sealed record ListedSession(string Handle, bool Current, long? Started, long? LastUsed, long? Expires, string? Label);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(UserAnswer))]
 internal sealed partial class UserJson : JsonSerializerContext;

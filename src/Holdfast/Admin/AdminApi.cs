@@ -124,6 +124,7 @@ internal static class AdminApi
 /// <summary>The JSON format of the requests and answers. Each type of a row needs a line here.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
+    GenerationMode = JsonSourceGenerationMode.Metadata, // a second, faster writer of each type would only enlarge the native program
     WriteIndented = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
 )]

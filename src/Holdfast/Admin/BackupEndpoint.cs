@@ -128,6 +128,10 @@ internal sealed record BackupLine(
 }
 
 /// <summary>Unlike <see cref="AdminJson"/>, it writes an object on one line.</summary>
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(BackupLine))]
 internal sealed partial class BackupLineJson : JsonSerializerContext;

@@ -108,14 +108,16 @@ internal sealed partial class EndEndpoint(
         _matched = found.Live.Count();
         if (request.Ends)
         {
-            UserRequest<int> ending = new(service, async index =>
+            UserRequest<UserSessions> ending = new(service, async index =>
             {
-                found = await index.FindAsync(application, request.User!);
-                return request.Erases
-                    ? index.Erase(found)
-                    : index.End(found, static _ => true, EndCause.Operator, Origins.OperatorByChoice);
+                var now = await index.FindAsync(application, request.User!);
+                var count = request.Erases
+                    ? index.Erase(now)
+                    : index.End(now, static _ => true, EndCause.Operator, Origins.OperatorByChoice);
+                return now with { Ended = count };
             });
-            _matched = await ending.AskAsync();
+            found = await ending.AskAsync();
+            _matched = found.Ended;
             NoteEnded();
         }
 

@@ -34,7 +34,8 @@ internal sealed class UserStory(UserSessions found, Labels labels, KeyRecord? fl
             .Sessions.Where(session =>
                 session.Row.End is not { Cause: EndCause.Renamed } && session.Row.KeptUntilMs > found.NowMs || session.IsLive
             )
-            .OrderByDescending(session => (session.IsLive, session.LastUsedMs ?? session.Row.End?.AtMs ?? session.Row.EnteredMs))
+            .OrderByDescending(session => session.IsLive)
+            .ThenByDescending(session => session.LastUsedMs ?? session.Row.End?.AtMs ?? session.Row.EnteredMs)
             .Select(Describe)
             .ToList();
         var (live, application) = (sessions.FindAll(session => session.EndedBy is null), found.User!.Value.Application);

@@ -77,5 +77,6 @@ internal enum MovePhase
     Done,
 }
 
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(MoveState))]
 internal sealed partial class MoveStateJson : JsonSerializerContext;

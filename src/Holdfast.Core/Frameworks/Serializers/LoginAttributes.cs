@@ -2,7 +2,7 @@ namespace Holdfast.Frameworks.Serializers;
 
 /// <summary>A user who is logged in to a session.</summary>
 /// <param name="Guard">Empty for the framework's usual login. Otherwise the name of the guard, scope or firewall, such as <c>admin</c>.</param>
-public readonly record struct Login(string Guard, string Id)
+public sealed record Login(string Guard, string Id)
 {
     public override string ToString() => "(login)";
 }
@@ -21,7 +21,7 @@ internal static class LoginAttributes
         {
             if (attribute.GuardIn is { } guardIn)
             {
-                foreach (var (name, value) in containers.SelectMany(container => container.Members))
+                foreach (var (name, value) in MembersOf(containers))
                 {
                     if (!usual.Contains(value) && guardIn(name) is [_, ..] guard && FindId(walk, [value], attribute) is { } other)
                     {
@@ -42,6 +42,13 @@ internal static class LoginAttributes
         }
 
         return logins;
+    }
+
+    private static List<(string Name, Item Value)> MembersOf(List<Item> containers)
+    {
+        List<(string Name, Item Value)> members = [];
+        containers.ForEach(container => members.AddRange(container.Members));
+        return members;
     }
 
     private static string? FindId(ItemWalk walk, List<Item> values, IdAttribute attribute)

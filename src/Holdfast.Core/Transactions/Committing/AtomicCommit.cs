@@ -150,12 +150,12 @@ internal sealed class AtomicCommit(Request request, in CommitPlan plan, Change[]
         if (IndexChanges?.Complete() is { } edit)
         {
             // The session's own guard can have the same tombstone, and a commit has one change for each key.
-            var tombstones = _omitsIndexTombstones ? [] : edit.ListTombstones().ToList();
-            var stale = tombstones.Select(put => put.Key).ToHashSet();
+            var tombstones = _omitsIndexTombstones ? [] : edit.ListTombstones();
+            var stale = tombstones.ConvertAll(put => put.Key).ToHashSet();
             changes =
             [
-                .. changes.Where(change => !stale.Contains(change.Key)),
-                .. _omitsIndexRecords ? [] : edit.ListRecordChanges().Concat(edit.ListHistory()),
+                .. Array.FindAll(changes, change => !stale.Contains(change.Key)),
+                .. _omitsIndexRecords ? [] : (Change[])[.. edit.ListRecordChanges(), .. edit.ListHistory()],
                 .. tombstones,
                 .. edit.ListDeletes(),
             ];

@@ -34,7 +34,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
             if (
                 result.IsConflict()
                 || (result.IsOutage() && index.IsDemanded)
-                || (result.Status != StoreStatus.Ok && Slots is [] && !edit.ListDeletes().Any())
+                || (result.Status != StoreStatus.Ok && Slots is [] && edit.ListDeletes() is [])
             )
             {
                 return result;
@@ -55,7 +55,7 @@ internal sealed class StepwiseCommit(Request request, in CommitPlan plan) : Comm
 
         // As for any logout, the tombstones come before the deletes, and a full disk does not stop the deletes.
         UnsentRecords = [.. UnsentRecords ?? [], .. edit.ListHistory()];
-        foreach (var change in edit.ListTombstones().Concat(edit.ListDeletes()))
+        foreach (var change in (Change[])[.. edit.ListTombstones(), .. edit.ListDeletes()])
         {
             var result = await Request.Calls.CommitAsync([change]) with { Resolve = null };
             if (

@@ -81,19 +81,24 @@ public sealed class OldSessionEnder(UserIndex index, long beforeMs, Cancellation
         List<StoredHead> old = [];
         foreach (var some in heads.Where(head => head.IsSession || head.Header.Owners is not null).Chunk(SessionsPerCommit))
         {
-            var owners = some.SelectMany(head => head.Header.Owners?.Owners ?? []).Distinct().ToList();
-            var stored = owners is [] ? [] : await _records.ReadAsync(owners.ConvertAll(UserRecord.KeyOf), cancellationToken);
-            var newRows = owners.Zip(stored).ToDictionary(one => one.First, one => FindNewRows(one.Second.Bytes));
+            List<SessionKey> keys = [.. some.SelectMany(RecordKeysOf).Distinct()];
+            var stored = keys is [] ? [] : await _records.ReadAsync(keys, cancellationToken);
+            var newRows = keys.ConvertAll(key => FindNewRows(stored[keys.IndexOf(key)].Bytes));
             old.AddRange(
                 some.Where(head =>
-                    head.Header.Owners?.Owners.All(owner => newRows[owner].Exists(row => row.Name.SequenceEqual(head.Name)))
-                        is not true
+                    head.Header.Owners is null
+                    || !Array.TrueForAll(RecordKeysOf(head), key =>
+                        newRows[keys.IndexOf(key)].Exists(row => row.Name.SequenceEqual(head.Name))
+                    )
                 )
             );
         }
 
         return old;
     }
+
+    private static SessionKey[] RecordKeysOf(StoredHead head) =>
+        Array.ConvertAll(head.Header.Owners?.Owners ?? [], UserRecord.KeyOf);
 
     /// <summary>Only the last row of an id can be live.</summary>
     private List<IndexedSession> FindNewRows(byte[]? stored) =>
@@ -112,7 +117,7 @@ public sealed class OldSessionEnder(UserIndex index, long beforeMs, Cancellation
         var deletes = Array.ConvertAll(names, name => new Change(ChangeKind.Delete, name));
         KeyRecord record = new(RecordKind.Deleted, _records.NowMs) { By = Origins.OperatorByChoice, Keys = 1 };
         var result = await _records.CommitAsync(
-            [.. deletes, .. names.Select(name => index.History.PutOf(name, record))],
+            [.. deletes, .. Array.ConvertAll(names, name => index.History.PutOf(name, record))],
             cancellationToken
         );
         (

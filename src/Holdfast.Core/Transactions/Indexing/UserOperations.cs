@@ -24,6 +24,9 @@ public sealed record UserSessions(
     public const string NoUserYet =
         "Holdfast has found no user in any session yet. If users log in, name the attribute with their id in sessions.user_attribute.";
 
+    /// <summary>For a request that has ended sessions: how many of them were live.</summary>
+    public int Ended { get; init; }
+
     public IEnumerable<UserSession> Live => Sessions.Where(session => session.IsLive);
 
     public bool IsComplete => User is not null && CompleteFromMs <= NowMs && !HasOverflowed;
@@ -171,7 +174,7 @@ public readonly struct UserOperations(UserIndex index, Transaction transaction)
         if (value is not null && index.Recognize(key, value.Entry) is { } session)
         {
             var usual = UserIndex.ApplicationOf(key, session.Framework);
-            var own = index.UsersOf(key, session).Where(user => user.Owner == user.Application.OwnerOf(question.Id)).ToList();
+            var own = Array.FindAll(index.UsersOf(key, session), user => user.Owner == user.Application.OwnerOf(question.Id));
             return question.Guard is { } guard ? usual with { Guard = guard }
                 : own is [var only] ? only.Application
                 : (question with { Prefix = usual.Prefix }).Choose(head, transaction.NowMs);

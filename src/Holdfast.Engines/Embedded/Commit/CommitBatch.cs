@@ -30,10 +30,10 @@ internal sealed class CommitBatch(
     private readonly AbsentFences _absent = new();
 
     /// <summary>The entries that this batch has deleted by their <see cref="StoredName"/>, as they were before the batch.</summary>
-    private readonly Dictionary<SessionKey, EntryState> _deletedByName = [];
+    private readonly Dictionary<SessionKey, Known> _deletedByName = [];
 
     /// <summary>The keys of clients in <see cref="_entries"/> by their stored names. It is filled only for a delete by such a name.</summary>
-    private readonly Dictionary<SessionKey, SessionKey> _keysByName = [];
+    private readonly Dictionary<SessionKey, byte[]> _keysByName = [];
     private readonly HashSet<SessionKey> _keysWithName = [];
 
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
@@ -190,13 +190,14 @@ internal sealed class CommitBatch(
 
     private void Publish()
     {
-        if (HasFlush || _addsExpiry || (_deletedByName.Count > 0 && _deletedByName.Values.Any(old => old != EntryState.Absent && old.Header.Owners is null)))
+        Known[] deletedByName = _deletedByName.Count > 0 ? [.. _deletedByName.Values] : [];
+        if (HasFlush || _addsExpiry || Array.Exists(deletedByName, old => old.State != EntryState.Absent && old.State.Header.Owners is null))
         {
             cache.BeginFlush();
         }
         else if (_deletedByName.Count > 0)
         {
-            cache.BeginDeletes([.. _deletedByName.Values.Select(old => old.WriteId)]);
+            cache.BeginDeletes(Array.ConvertAll(deletedByName, old => old.State.WriteId));
         }
 
         foreach (SessionKey key in _changed)
@@ -387,11 +388,11 @@ internal sealed class CommitBatch(
     /// <summary>Hashes each key that the batch or the request uses, once. Returns true.</summary>
     private bool LearnNames(WriteRequest request)
     {
-        foreach (SessionKey key in _entries.Keys.Concat(request.Changes.ToArray().Select(change => change.Key)))
+        foreach (SessionKey key in (SessionKey[])[.. _entries.Keys, .. Array.ConvertAll(request.Changes.ToArray(), change => change.Key)])
         {
             if (Databases.DatabaseOf(key.Utf8.Span) is not null && !StoredName.IsOne(key.Utf8.Span) && _keysWithName.Add(key))
             {
-                _keysByName[StoredName.KeyOf(key)] = key;
+                _keysByName[StoredName.KeyOf(key)] = key.Utf8.ToArray();
             }
         }
 
@@ -401,11 +402,11 @@ internal sealed class CommitBatch(
     /// <summary>The batch and the cache know entries by their ids. So they must also forget the entry under its id.</summary>
     private void DeleteByName(SessionKey name)
     {
-        _deletedByName.TryAdd(name, _entries.TryGetValue(name, out Known old) ? old.State : EntryState.Absent);
+        _deletedByName.TryAdd(name, _entries.TryGetValue(name, out Known old) ? old : new(EntryState.Absent, null));
         Delete(name);
-        if (_keysByName.TryGetValue(name, out SessionKey id))
+        if (_keysByName.TryGetValue(name, out byte[]? id))
         {
-            Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
+            Replace(new SessionKey(id), EntryState.Absent, ReadOnlySequence<byte>.Empty);
         }
     }
 

@@ -64,6 +64,10 @@ public sealed record InstanceReport(string Process, string Version)
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, InstanceReportJson.Default.InstanceReport);
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(InstanceReport))]
 internal sealed partial class InstanceReportJson : JsonSerializerContext;
