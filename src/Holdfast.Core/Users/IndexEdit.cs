@@ -148,7 +148,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         }
     }
 
-    /// <summary>The tombstones of the ended sessions. They last at least as long as those of <c>holdfast sessions end</c>.</summary>
+    /// <summary>The tombstones of the ended sessions. Each tombstone lasts at least a minute, even if final logouts are off.</summary>
     public List<Change> ListTombstones()
     {
         var nowMs = Store.NowMs;

@@ -11,8 +11,8 @@ public sealed record KnownApplication(Application Application, string Framework,
 /// <summary>An operator has ended all sessions from before a time.</summary>
 public readonly record struct BulkEnd(long AtMs, long BeforeMs);
 
-/// <summary>What the index of users knows about itself. Nobody changes a head or its list, and it does no I/O.</summary>
-/// <remarks>It is stored as a byte for the version, and then its members in their order, as <see cref="BinaryWriter"/> writes them.</remarks>
+/// <summary>What the index of users knows about itself. Each edit returns a copy. This class does no I/O.</summary>
+/// <remarks><see cref="Encode"/> defines the stored format, which begins with a version byte.</remarks>
 /// <param name="Epoch">Random, and never 0. Only the stamps with this epoch have rows.</param>
 /// <param name="CompleteFromMs">By then, each session without a row has either entered or expired.</param>
 /// <param name="Attributes">The value of <c>sessions.user_attribute</c> for which that holds.</param>
@@ -98,7 +98,7 @@ public sealed record IndexHead(
             return HasMoreApplications ? this : this with { HasMoreApplications = true };
         }
 
-        // All logins share this record, so the margin lets only one of them a day change it.
+        // All logins share the head. With a day of margin, an application's logins rewrite the head only about once a day.
         return this with
         {
             Applications = [.. others, new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)],

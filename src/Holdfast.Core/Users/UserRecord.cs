@@ -2,9 +2,9 @@ using Holdfast.Storage;
 
 namespace Holdfast.Users;
 
-/// <summary>The sessions of one user, the oldest first. Nobody changes a record or its list, and it does no I/O.</summary>
+/// <summary>The sessions of one user, the oldest first. Each edit returns a copy. This class does no I/O.</summary>
 /// <remarks>
-/// It is stored as a byte for the version, the three numbers below, and the rows, all as <see cref="BinaryWriter"/> writes them.
+/// <see cref="Encode"/> defines the stored format, which begins with a version byte.
 /// An id that an application uses again has several rows, and only its last one can be live.
 /// </remarks>
 public sealed record UserRecord(List<IndexedSession> Rows)

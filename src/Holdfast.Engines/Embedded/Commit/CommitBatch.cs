@@ -32,7 +32,7 @@ internal sealed class CommitBatch(
     /// <summary>The entries that this batch has deleted by their <see cref="StoredName"/>, as they were before the batch.</summary>
     private readonly Dictionary<SessionKey, Known> _deletedByName = [];
 
-    /// <summary>The keys of clients in <see cref="_entries"/> by their stored names. It is filled only for a delete by such a name.</summary>
+    /// <summary>The keys of clients in <see cref="_entries"/> by their stored names. The batch fills this map only when a request deletes by a stored name.</summary>
     private readonly Dictionary<SessionKey, byte[]> _keysByName = [];
     private readonly HashSet<SessionKey> _keysWithName = [];
 
