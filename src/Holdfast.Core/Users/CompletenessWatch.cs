@@ -48,7 +48,7 @@ public sealed class CompletenessWatch(UserIndex index, TimeProvider time)
 
     /// <summary>The work of one second. As a rule, it needs no storage.</summary>
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
-    public async Task TickAsync(CancellationToken cancellationToken)
+    private async Task TickAsync(CancellationToken cancellationToken)
     {
         if (index.Obstacle is not null)
         {

@@ -19,7 +19,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     /// <summary>A store without snapshots needs a round trip for each session, so it gets this many at a time.</summary>
     private const int ReadsAtOnce = 16;
 
-    private List<Edited<UserRecord>> _users = [];
+    private Dictionary<SessionKey, Edited<UserRecord>> _users = [];
     private List<EndedSession> _ended = [];
     private Edited<IndexHead>? _head;
 
@@ -31,24 +31,28 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     }
 
     /// <summary>The keys of the users' records that were read.</summary>
-    public IEnumerable<SessionKey> Keys => _users.Select(user => user.Stored.Key);
+    public IEnumerable<SessionKey> Keys => _users.Keys;
 
-    public bool HasChanges => _head is { IsChanged: true } || _users.Any(user => user.IsChanged) || _ended.Count > 0;
+    public bool HasChanges => _head is { IsChanged: true } || _users.Values.Any(user => user.IsChanged) || _ended.Count > 0;
 
     private IEntryStore Store => index.Store;
 
     /// <summary>Call <see cref="ReadAsync"/> first.</summary>
     public UserRecord this[UInt128 owner]
     {
-        get => _users[PlaceOf(owner)].Now;
-        set => _users[PlaceOf(owner)] = _users[PlaceOf(owner)] with { Now = value };
+        get => _users[UserRecord.KeyOf(owner)].Now;
+        set
+        {
+            var key = UserRecord.KeyOf(owner);
+            _users[key] = _users[key] with { Now = value };
+        }
     }
 
     /// <summary>Returns an edit that goes on from here, and leaves this one as it is.</summary>
     public IndexEdit Fork() =>
         new(index, read, cancellationToken)
         {
-            _users = [.. _users],
+            _users = new(_users),
             _ended = [.. _ended],
             _head = _head,
         };
@@ -68,17 +72,18 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
 
     public async ValueTask<UserRecord> ReadAsync(UInt128 owner)
     {
-        if (PlaceOf(owner) < 0)
+        var key = UserRecord.KeyOf(owner);
+        if (!_users.TryGetValue(key, out var user))
         {
-            var (stored, isDamaged) = await ReadRecordAsync(UserRecord.KeyOf(owner));
+            var (stored, isDamaged) = await ReadRecordAsync(key);
             var record =
                 isDamaged ? UserRecord.Empty with { OverflowUntilMs = Store.NowMs + AfterDamageMs }
                 : stored.Bytes is null ? UserRecord.Empty
                 : UserRecord.Decode(stored.Bytes) ?? throw LaterVersion();
-            _users.Add(new(stored, isDamaged, record, record) { Owner = owner });
+            _users.Add(key, user = new(stored, isDamaged, record, record));
         }
 
-        return this[owner];
+        return user.Now;
     }
 
     /// <summary>Returns one session for each row of a user's record.</summary>
@@ -138,7 +143,7 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
             yield return _head.IfUnchanged(OwnRecord.Put(IndexHead.Key, _head.Now.Encode(), endsAtMs: 0));
         }
 
-        foreach (var user in _users)
+        foreach (var user in _users.Values)
         {
             yield return user.IfUnchanged(
                 !user.IsChanged ? new(ChangeKind.Check, user.Stored.Key)
@@ -176,8 +181,6 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
         StoreFailedException.Of(
             WriteResult.Permanent("the index of users has the format of a later version: upgrade this instance")
         );
-
-    private int PlaceOf(UInt128 owner) => _users.FindIndex(user => user.Owner == owner);
 
     private UserSession Judge(IndexedSession row, UInt128 owner, SessionKey address, Entry? found, ExpiredEntry? expired)
     {
@@ -239,9 +242,6 @@ public sealed class IndexEdit(UserIndex index, Func<SessionKey, ValueTask<EntryR
     private sealed record Edited<T>(OwnRecord Stored, bool IsDamaged, T? Before, T Now)
         where T : class
     {
-        /// <summary>0 for the head.</summary>
-        public UInt128 Owner { get; init; }
-
         public bool IsChanged => !ReferenceEquals(Before, Now);
 
         public Change IfUnchanged(Change change) => IsDamaged ? change : Stored.IfUnchanged(change);

@@ -4,9 +4,8 @@ using Holdfast.Storage;
 namespace Holdfast.Users;
 
 /// <summary>An application in which a user has logged in.</summary>
-/// <param name="Framework">Its name for people.</param>
 /// <param name="InUseUntilMs">No session of it lives longer, unless it has no TTL.</param>
-public sealed record KnownApplication(Application Application, string Framework, long InUseUntilMs);
+public sealed record KnownApplication(Application Application, long InUseUntilMs);
 
 /// <summary>An operator has ended all sessions from before a time.</summary>
 public readonly record struct BulkEnd(long AtMs, long BeforeMs);
@@ -68,12 +67,11 @@ public sealed record IndexHead(
         stored.Write(BulkEnd.AtMs);
         stored.Write(BulkEnd.BeforeMs);
         stored.Write(Applications.Count);
-        foreach (var ((database, prefix, guard), framework, untilMs) in Applications)
+        foreach (var ((database, prefix, guard), untilMs) in Applications)
         {
             stored.Write(database);
             stored.Write(prefix);
             stored.Write(guard);
-            stored.Write(framework);
             stored.Write(untilMs);
         }
 
@@ -81,7 +79,7 @@ public sealed record IndexHead(
     }
 
     /// <summary>Returns this very object unless the application is new, or has a session that lives longer than all before.</summary>
-    public IndexHead With(Application application, string framework, long coveredUntilMs, long nowMs)
+    public IndexHead With(Application application, long coveredUntilMs, long nowMs)
     {
         var untilMs = coveredUntilMs == OwnerStamp.Forever ? nowMs + LongestUseMs : coveredUntilMs;
         var known = Applications.Find(one => one.Application == application);
@@ -101,7 +99,7 @@ public sealed record IndexHead(
         // All logins share the head. With a day of margin, an application's logins rewrite the head only about once a day.
         return this with
         {
-            Applications = [.. others, new(application, framework, untilMs + TimeSpan.MillisecondsPerDay)],
+            Applications = [.. others, new(application, untilMs + TimeSpan.MillisecondsPerDay)],
         };
     }
 
@@ -119,5 +117,5 @@ public sealed record IndexHead(
     private static uint DrawEpoch() => (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
 
     private static KnownApplication ReadApplication(BinaryReader stored) =>
-        new(new(stored.ReadInt32(), stored.ReadString(), stored.ReadString()), stored.ReadString(), stored.ReadInt64());
+        new(new(stored.ReadInt32(), stored.ReadString(), stored.ReadString()), stored.ReadInt64());
 }

@@ -32,7 +32,7 @@ public sealed class IndexUpkeep(UserIndex index, TimeProvider time)
     }
 
     /// <summary>Does some of the waiting jobs. Returns false if the storage has failed one.</summary>
-    public async Task<bool> TryWorkAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryWorkAsync(CancellationToken cancellationToken)
     {
         List<IndexJob> jobs = [];
         while (jobs.Count < JobsAtOnce && index.Queue.Jobs.TryRead(out var job))
@@ -116,7 +116,7 @@ public sealed class IndexUpkeep(UserIndex index, TimeProvider time)
         foreach (var (application, owner) in users)
         {
             edit[owner] = edit[owner].Enter(row, continues: true);
-            edit.Head = edit.Head.With(application, session.Framework.Title, row.CoveredUntilMs, nowMs);
+            edit.Head = edit.Head.With(application, row.CoveredUntilMs, nowMs);
         }
 
         OwnerStamp stamp = new(UserIndex.OwnersOf(users), epoch, row.CoveredUntilMs);

@@ -27,12 +27,16 @@ public sealed record UserRecord(List<IndexedSession> Rows)
     public int RowsWhenTidied { get; init; }
 
     /// <summary>0 for never.</summary>
-    public long ExpiresAtMs =>
-        Rows.Aggregate(OverflowUntilMs + Coverage.HistoryMs, (last, row) => Math.Max(last, row.KeptUntilMs))
-            is < OwnerStamp.Forever
-                and var ms
-            ? ms
-            : 0;
+    public long ExpiresAtMs
+    {
+        get
+        {
+            var keptUntilMs = Rows.Aggregate(OverflowUntilMs + Coverage.HistoryMs, (last, row) =>
+                Math.Max(last, row.KeptUntilMs)
+            );
+            return keptUntilMs < OwnerStamp.Forever ? keptUntilMs : 0;
+        }
+    }
 
     public static SessionKey KeyOf(UInt128 owner) =>
         RecordFamilies.UserSessions.KeyOf(FormattableString.Invariant($"{(ulong)(owner >> 64):x16}{(ulong)owner:x16}"));

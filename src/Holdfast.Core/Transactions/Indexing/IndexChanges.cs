@@ -33,9 +33,13 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
     /// <exception cref="StoreFailedException">The storage has failed.</exception>
     public async ValueTask<bool> EnterAsync(KeySlot slot, byte[]? label = null)
     {
-        // A MULTI can label a session, and then write it again.
-        label ??= _entering.Find(one => one.Slot == slot)?.Label;
-        _entering.RemoveAll(one => one.Slot == slot);
+        // A MULTI can label a session, and then write it again. Without such a command, each session enters only once.
+        if (IsDemanded)
+        {
+            label ??= _entering.Find(one => one.Slot == slot)?.Label;
+            _entering.RemoveAll(one => one.Slot == slot);
+        }
+
         var view = SessionStamps.IsLargeHash(slot)
             ? ValueView.Of(await ((IHashValue)slot.Value!).SelectAsync(index.Finder.FieldsOfLargeHash))
             : slot.View;
@@ -108,7 +112,7 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
                 session.Value.Framework.HasConnectionPerPage
                 && slot.Requester.Notes?.LoadedOwners?.Owners.Contains(user.Owner) is true;
             var own = row with { HasEnteredAtLogin = !hadUser && !isNewId && slot.Change == ChangeKind.Put };
-            _entering.Add(new(slot, user, session.Value.Framework.Title, own, hadUser || isRepeat, label, others));
+            _entering.Add(new(slot, user, own, hadUser || isRepeat, label, others));
         }
 
         slot.Owners = slot.Change == ChangeKind.Check ? null : new(owners, epoch, row.CoveredUntilMs);
@@ -119,7 +123,7 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
     public IndexEdit Complete()
     {
         var whole = edit.Fork();
-        foreach (var (slot, (application, owner), framework, entering, hadUser, label, others) in _entering)
+        foreach (var (slot, (application, owner), entering, hadUser, label, others) in _entering)
         {
             if (slot.DroppedBy is not null)
             {
@@ -129,7 +133,7 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
             var row = slot.Order.Has(Intent.MoveTo) ? FollowRename(whole, owner, entering) : entering;
             whole[owner] = whole[owner].Enter(row, continues: hadUser);
             whole[owner] = label is null ? whole[owner] : whole[owner].Change(row.Digest, one => one with { Label = label });
-            whole.Head = whole.Head.With(application, framework, row.CoveredUntilMs, transaction.NowMs);
+            whole.Head = whole.Head.With(application, row.CoveredUntilMs, transaction.NowMs);
             if (others.Count > 0)
             {
                 // The commit's other logins of this user need room too, and its logouts make some.
@@ -176,7 +180,7 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
     public void NoteCommitted()
     {
         _leftOut.ForEach(slot => index.Queue.Enter(slot.Key));
-        foreach (var (slot, (application, owner), _, _, _, _, _) in _entering.Where(one => one.Slot.DroppedBy is null))
+        foreach (var (slot, (application, owner), _, _, _, _) in _entering.Where(one => one.Slot.DroppedBy is null))
         {
             if (slot.Owners is { } stamp)
             {
@@ -236,7 +240,6 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
     private sealed record Entering(
         KeySlot Slot,
         User User,
-        string Framework,
         IndexedSession Row,
         bool HadUser,
         byte[]? Label,

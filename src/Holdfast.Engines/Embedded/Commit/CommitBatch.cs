@@ -91,7 +91,12 @@ internal sealed class CommitBatch(
                     PutWithSlack(change, earlier.Kind, value!.Value, earlier, isImmutable: !isWritten, nowMs);
                     break;
                 case ChangeKind.Delete when StoredName.IsOne(change.Key.Utf8.Span):
-                    knowsNames = knowsNames || LearnNames(request);
+                    if (!knowsNames)
+                    {
+                        LearnNames(request);
+                        knowsNames = true;
+                    }
+
                     DeleteByName(change.Key);
                     break;
                 case ChangeKind.Delete when !IsNowhere(change):
@@ -385,18 +390,26 @@ internal sealed class CommitBatch(
         Replace(id, EntryState.Absent, ReadOnlySequence<byte>.Empty);
     }
 
-    /// <summary>Hashes each key that the batch or the request uses, once. Returns true.</summary>
-    private bool LearnNames(WriteRequest request)
+    /// <summary>Hashes each key that the batch or the request uses, once.</summary>
+    private void LearnNames(WriteRequest request)
     {
-        foreach (SessionKey key in (SessionKey[])[.. _entries.Keys, .. Array.ConvertAll(request.Changes.ToArray(), change => change.Key)])
+        foreach (SessionKey key in _entries.Keys)
         {
-            if (Databases.DatabaseOf(key.Utf8.Span) is not null && !StoredName.IsOne(key.Utf8.Span) && _keysWithName.Add(key))
-            {
-                _keysByName[StoredName.KeyOf(key)] = key.Utf8.ToArray();
-            }
+            LearnName(key);
         }
 
-        return true;
+        foreach (ref readonly Change change in request.Changes)
+        {
+            LearnName(change.Key);
+        }
+    }
+
+    private void LearnName(SessionKey key)
+    {
+        if (Databases.DatabaseOf(key.Utf8.Span) is not null && !StoredName.IsOne(key.Utf8.Span) && _keysWithName.Add(key))
+        {
+            _keysByName[StoredName.KeyOf(key)] = key.Utf8.ToArray();
+        }
     }
 
     /// <summary>The batch and the cache know entries by their ids. So they must also forget the entry under its id.</summary>
