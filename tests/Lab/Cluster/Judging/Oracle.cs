@@ -86,6 +86,12 @@ internal static class Oracle
                 return !Lacks(Those(believed, reach, r => r == Reachability.Always));
             }
 
+            // Also for a replica with a full disk: it may answer the read, and its refusal of the repair may then get lost.
+            if (reach.Contains(Reachability.Sometimes))
+            {
+                return false;
+            }
+
             for (var i = 0; i < believed.Count; i++)
             {
                 var asWrite = Reach(believed[i], isWrite: true);
