@@ -11,15 +11,13 @@ namespace Holdfast.Storage;
 /// </remarks>
 public readonly record struct SessionKey
 {
-    private readonly object? _request;
-    private readonly Func<object, string>? _requestId;
+    private readonly INamedRequest? _request;
 
     /// <summary>Takes the key's bytes, without a copy.</summary>
     /// <param name="utf8">Valid UTF-8, or what <see cref="Databases"/> makes. At least one byte.</param>
-    /// <param name="request">The request that uses the key: the argument of <paramref name="requestId"/>. It is not part of the key.</param>
-    /// <param name="requestId">Returns the request's id. Use a static function, because a new delegate for each request would use memory.</param>
+    /// <param name="request">The request that uses the key. It is not part of the key.</param>
     /// <exception cref="ArgumentException"><paramref name="utf8"/> is empty.</exception>
-    public SessionKey(ReadOnlyMemory<byte> utf8, object? request = null, Func<object, string>? requestId = null)
+    public SessionKey(ReadOnlyMemory<byte> utf8, INamedRequest? request = null)
     {
         if (utf8.IsEmpty)
         {
@@ -28,18 +26,17 @@ public readonly record struct SessionKey
 
         Utf8 = utf8;
         _request = request;
-        _requestId = requestId;
     }
 
     /// <summary>Identifies the request in log lines; null for calls by the service itself. Comparisons of keys ignore it.</summary>
     /// <remarks>The id is created only when a line is written, so successful requests have no cost.</remarks>
-    public string? RequestId => _request is null ? null : _requestId?.Invoke(_request);
+    public string? RequestId => _request?.Id;
 
     /// <summary>The key's bytes; empty only for <c>default</c>, which no store accepts.</summary>
     public ReadOnlyMemory<byte> Utf8 { get; }
 
     /// <summary>Returns this key with the request of another, so that the log lines of a record name the request that needs it.</summary>
-    public SessionKey WithRequestOf(in SessionKey other) => new(Utf8, other._request, other._requestId);
+    public SessionKey WithRequestOf(in SessionKey other) => new(Utf8, other._request);
 
     /// <summary>True when both keys are the same sequence of bytes.</summary>
     public bool Equals(SessionKey other) => Utf8.Span.SequenceEqual(other.Utf8.Span);

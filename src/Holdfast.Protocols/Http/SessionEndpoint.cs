@@ -28,8 +28,6 @@ public sealed class SessionEndpoint(
     ServiceHealth health,
     AccessControl? access)
 {
-    private static readonly Func<object, string> s_requestId = context => RequestIds.Of(((HttpContext)context).Request);
-
     private static readonly WriteResult s_tooLate = WriteResult.Unavailable("the client gave up before the storage answered");
 
     private readonly RequestChecks _checks = new(options, isEnabled, sessions.Limits, sessions.Refusals, access, logger);
@@ -86,7 +84,7 @@ public sealed class SessionEndpoint(
                 await Task.Delay(wait, time); // also if the client leaves, so that its connection still counts
             }
 
-            key = problem is null ? new(path.Key, context, s_requestId) : default;
+            key = problem is null ? new(path.Key, new NamedRequest(context)) : default;
             if (problem is not null)
             {
                 status = WriteProblem(context, path, problem);
@@ -312,5 +310,10 @@ public sealed class SessionEndpoint(
 
         context.Abort(); // or the client takes a part of the value for the whole
         return problem.Status;
+    }
+
+    private sealed class NamedRequest(HttpContext context) : INamedRequest
+    {
+        public string Id => RequestIds.Of(context.Request);
     }
 }

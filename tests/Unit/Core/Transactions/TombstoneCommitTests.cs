@@ -208,7 +208,7 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
     [Fact]
     public void The_key_of_a_tombstone_names_the_request_of_its_session()
     {
-        SessionKey key = new(s_key.Utf8, "request 7", static request => (string)request);
+        SessionKey key = new(s_key.Utf8, new NamedRequest("request 7"));
 
         Assert.Equal("request 7", Instance(isPlain: true).Service.Tombstones.KeyOf(key).RequestId);
     }
@@ -267,4 +267,6 @@ public sealed class TombstoneCommitTests : IAsyncDisposable
         SteppedStore store = new(isPlain ? _table : _embedded ??= _folder.Open(_time));
         return (TestService.Create(options.Sessions, store, _meters, _time), store);
     }
+
+    private sealed record NamedRequest(string Id) : INamedRequest;
 }
