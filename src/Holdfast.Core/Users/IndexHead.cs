@@ -4,7 +4,7 @@ using Holdfast.Storage;
 namespace Holdfast.Users;
 
 /// <summary>An application in which a user has logged in.</summary>
-/// <param name="InUseUntilMs">No session of it lives longer, unless it has no TTL.</param>
+/// <param name="InUseUntilMs">All sessions of the application expire by this time, except sessions without a TTL.</param>
 public sealed record KnownApplication(Application Application, long InUseUntilMs);
 
 /// <summary>An operator has ended all sessions from before a time.</summary>
