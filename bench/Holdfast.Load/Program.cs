@@ -14,14 +14,17 @@ var seconds = new Option<double>("--seconds") { Description = "How long.", Defau
 var keys = new Option<int>("--keys") { Description = "Number of sessions.", DefaultValueFactory = _ => 10_000 };
 var valueBytes = new Option<int>("--value-bytes") { Description = "Length of a value.", DefaultValueFactory = _ => 1024 };
 var seed = new Option<ulong>("--seed") { Description = "Of the sessions and their order.", DefaultValueFactory = _ => 1 };
+var php = new Option<bool>("--php") { Description = "Sessions of PHP instead of random bytes, for the dialect Redis." };
 
 var command = new RootCommand("Offers load to a session store, checks every answer, and prints rate and latency.")
 {
-    port, operation, dialect, basePath, connections, perConnection, rate, seconds, keys, valueBytes, seed,
+    port, operation, dialect, basePath, connections, perConnection, rate, seconds, keys, valueBytes, seed, php,
 };
 command.SetAction(parsed =>
 {
-    var sessions = new SessionSet(parsed.GetValue(keys), parsed.GetValue(valueBytes), parsed.GetValue(seed));
+    var sessions = parsed.GetValue(php)
+        ? SessionSet.OfPhp(parsed.GetValue(keys), parsed.GetValue(valueBytes), parsed.GetValue(seed))
+        : new SessionSet(parsed.GetValue(keys), parsed.GetValue(valueBytes), parsed.GetValue(seed));
     var plan = new LoadPlan(
         parsed.GetValue(port),
         parsed.GetValue(dialect),

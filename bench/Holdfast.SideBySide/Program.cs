@@ -6,6 +6,7 @@ using Holdfast.SideBySide.Report;
 
 var comparisons = new Dictionary<string, Func<ComparisonRun, Task>>
 {
+    ["pages"] = FrameworkPages.RunAsync,
     ["redis"] = RedisClients.RunAsync,
     ["http"] = HttpClients.RunAsync,
     ["millions"] = run => new MillionSessions(run).RunAsync(),
@@ -31,6 +32,7 @@ var holdfast = new Option<string[]>("--holdfast") { Required = true };
 var rounds = new Option<int?>("--rounds");
 var seconds = new Option<double?>("--seconds");
 var keys = new Option<int>("--keys") { DefaultValueFactory = _ => 10_000 };
+var valueBytes = new Option<int>("--value-bytes") { DefaultValueFactory = _ => 1024 };
 var sizes = new Option<int[]>("--sessions") { DefaultValueFactory = _ => [300_000, 3_000_000] };
 var results = new Option<string>("--results");
 var temporary = new Option<string>("--temp")
@@ -46,6 +48,7 @@ var command = new RootCommand("Measures Holdfast beside its peers. Start it thro
     rounds,
     seconds,
     keys,
+    valueBytes,
     sizes,
     results,
     temporary,
@@ -60,7 +63,7 @@ command.SetAction(async parsed =>
         [.. parsed.GetValue(holdfast)!.Select(Build.Parse)]
     )
     {
-        Sessions = new SessionSet(parsed.GetValue(keys), 1024, seed: 1),
+        Sessions = new SessionSet(parsed.GetValue(keys), parsed.GetValue(valueBytes), seed: 1),
         Sizes = [.. parsed.GetValue(sizes)!.Distinct()],
         Rounds = parsed.GetValue(rounds),
         Seconds = parsed.GetValue(seconds),

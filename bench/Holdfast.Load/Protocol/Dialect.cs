@@ -28,17 +28,17 @@ internal enum Operation
     /// <summary>Writes of every key once, in order, to fill a store.</summary>
     Fill,
 
-    /// <summary>Redis only. The work of a page: GET, then EXPIRE, or in one of ten a SET.</summary>
-    Page,
-
-    /// <summary>Redis only. As phpredis does: takes a lock with SET NX, runs <see cref="Page"/>, and deletes the lock with a script.</summary>
+    /// <summary>Redis only. As phpredis does: takes a lock with SET NX, runs <see cref="RenewalPage"/>, and deletes the lock with a script.</summary>
     LockedPage,
 
     /// <summary>Redis only. A page of Express or PHP: GET, then EXPIRE.</summary>
     RenewalPage,
 
-    /// <summary>Redis only. A page of Laravel: GET, then SETEX.</summary>
+    /// <summary>Redis only. A page of Laravel: GET, then SETEX of the same bytes.</summary>
     WritePage,
+
+    /// <summary>Redis only. A page of Rails: GET, then SETEX of a changed value.</summary>
+    ChangePage,
 
     /// <summary>Redis only. Writes every session once, as a hash like that of Spring Session.</summary>
     FillHashes,

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Holdfast.Load.Protocol;
@@ -10,10 +11,13 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
 
     // Each new member or lock differs from all others, because a round can end before it is removed.
     private static int s_lastMember;
+    private static int s_changes;
 
     private readonly RespBuffer _request = new();
     private readonly RespBuffer _reply = new();
-    private readonly byte[] _key = new byte[SessionSet.KeyLength];
+    private readonly byte[] _key = [.. sessions.Prefix, .. new byte[SessionSet.KeyLength]];
+    private readonly byte[] _lockKey = [.. sessions.Prefix, .. new byte[SessionSet.KeyLength], .. "_LOCK"u8];
+    private readonly byte[] _changed = new byte[operation == Operation.ChangePage ? sessions.ValueBytes : 0];
     private readonly byte[] _springKey = [.. "spring:session:sessions:"u8, .. new byte[GuidLength]];
     private int _session;
     private int _prepared;
@@ -30,7 +34,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     private int OwnSteps =>
         operation switch
         {
-            Operation.Page or Operation.RenewalPage or Operation.WritePage or Operation.MemberChange => 2,
+            Operation.RenewalPage or Operation.WritePage or Operation.ChangePage or Operation.MemberChange => 2,
             Operation.HashPage => 3,
             Operation.LockedPage => 4,
             _ => 1,
@@ -59,7 +63,7 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
                 _reply.Integer(1);
                 break;
             case (Operation.GetHit, _) or (Operation.LockedPage, 1):
-            case (Operation.Page or Operation.RenewalPage or Operation.WritePage, 0):
+            case (Operation.RenewalPage or Operation.WritePage or Operation.ChangePage, 0):
                 _request.Array(2).Text("GET"u8).Text(Key(session));
                 _reply.Text(sessions.Value(session));
                 break;
@@ -68,24 +72,27 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
                 _reply.Missing();
                 break;
             case (Operation.Post, _):
-            case (Operation.Page, 1) or (Operation.LockedPage, 2) when SessionSet.Mix((ulong)(session + _prepared)) % 10 == 0:
                 Set(session);
                 break;
             case (Operation.WritePage, 1):
                 _request.Array(4).Text("SETEX"u8).Text(Key(session)).Text(LifeSeconds).Text(sessions.Value(session));
                 _reply.Ok();
                 break;
-            case (Operation.Page or Operation.RenewalPage, 1) or (Operation.LockedPage, 2):
+            case (Operation.ChangePage, 1):
+                _request.Array(4).Text("SETEX"u8).Text(Key(session)).Text(LifeSeconds).Text(ChangedValue(session));
+                _reply.Ok();
+                break;
+            case (Operation.RenewalPage, 1) or (Operation.LockedPage, 2):
                 _request.Array(3).Text("EXPIRE"u8).Text(Key(session)).Text(LifeSeconds);
                 _reply.Integer(1);
                 break;
             case (Operation.LockedPage, 0):
                 _member = Interlocked.Decrement(ref s_lastMember);
-                _request.Array(6).Text("SET"u8).Text(Key(_member)).Text(_member).Text("NX"u8).Text("PX"u8).Text(30_000);
+                _request.Array(6).Text("SET"u8).Text(LockKey()).Text(_member).Text("NX"u8).Text("PX"u8).Text(30_000);
                 _reply.Ok();
                 break;
             case (Operation.LockedPage, 3):
-                _request.Array(5).Text("EVAL"u8).Text(Unlock).Text(1).Text(Key(_member)).Text(_member);
+                _request.Array(5).Text("EVAL"u8).Text(Unlock).Text(1).Text(LockKey()).Text(_member);
                 _reply.Integer(1);
                 break;
             case (Operation.Fill, _):
@@ -134,12 +141,32 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     {
         var expected = _reply.Bytes;
         var complete = answer.Length >= expected.Length;
-        var right = _anyOrder ? IsHash(answer, complete) : expected.StartsWith(answer);
+        var right = _anyOrder ? IsHash(answer, complete) : expected.StartsWith(answer) || IsChanged(answer);
         error = right ? null : $"a wrong reply that begins with '{FirstLine(answer)}'";
         return complete || !right;
     }
 
     private static string FirstLine(ReadOnlySpan<byte> answer) => Encoding.ASCII.GetString(answer).Split('\r')[0];
+
+    /// <summary>Any client may have saved the session last, so its changed bytes are not compared.</summary>
+    private bool IsChanged(ReadOnlySpan<byte> answer)
+    {
+        var expected = _reply.Bytes;
+        var from = expected.Length - "\r\n".Length - sessions.ValueBytes + sessions.ChangedAt;
+        var to = from + SessionSet.ChangedBytes;
+        return operation == Operation.ChangePage
+            && expected[0] == '$'
+            && expected.StartsWith(answer[..Math.Min(from, answer.Length)])
+            && (answer.Length <= to || expected[to..].StartsWith(answer[to..]));
+    }
+
+    private byte[] ChangedValue(int session)
+    {
+        sessions.Value(session).CopyTo(_changed);
+        var number = Interlocked.Increment(ref s_changes) % 100_000_000;
+        _ = number.TryFormat(_changed.AsSpan(sessions.ChangedAt), out _, "D8", CultureInfo.InvariantCulture);
+        return _changed;
+    }
 
     private bool IsHash(ReadOnlySpan<byte> answer, bool complete)
     {
@@ -197,13 +224,19 @@ internal sealed class RedisScript(Operation operation, SessionSet sessions, int 
     /// <summary>Holdfast takes a key for a session of Spring only if its id is a GUID.</summary>
     private byte[] SpringKey(int session)
     {
-        new Guid(Key(session).AsSpan(0, 16)).TryFormat(_springKey.AsSpan(^GuidLength), out _);
+        new Guid(Key(session).AsSpan(sessions.Prefix.Length, 16)).TryFormat(_springKey.AsSpan(^GuidLength), out _);
         return _springKey;
+    }
+
+    private byte[] LockKey()
+    {
+        Key(_member).CopyTo(_lockKey, 0);
+        return _lockKey;
     }
 
     private byte[] Key(int session)
     {
-        sessions.WriteKey(session, _key);
+        sessions.WriteKey(session, _key.AsSpan(sessions.Prefix.Length));
         return _key;
     }
 }

@@ -10,8 +10,12 @@ internal sealed class SessionSet
 {
     public const int KeyLength = 32;
     public const int SessionsPerUser = 3;
+    public const int ChangedBytes = 8;
 
     private const int PoolLength = 1 << 20;
+
+    /// <summary>The bytes of a session of PHP around its random ones.</summary>
+    private const int PhpBytes = 48;
     private const string Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 
     private readonly byte[] _pool;
@@ -19,6 +23,9 @@ internal sealed class SessionSet
 
     /// <summary>Null for random values. Otherwise each value is this one, with the id of its user.</summary>
     private byte[]? _ofUser;
+
+    /// <summary>Null unless each value is this one, with random bytes in its last string.</summary>
+    private byte[]? _ofPhp;
 
     public SessionSet(int count, int valueBytes, ulong seed)
     {
@@ -35,6 +42,12 @@ internal sealed class SessionSet
     public int Count { get; }
 
     public int ValueBytes { get; }
+
+    /// <summary>What stands before the id in a key of Redis.</summary>
+    public byte[] Prefix { get; private init; } = [];
+
+    /// <summary>Where a page writes the <see cref="ChangedBytes"/> digits of its change.</summary>
+    public int ChangedAt { get; private init; }
 
     /// <summary>As MediaWiki's: 32 letters and digits. Numbers from <see cref="Count"/> on are keys nobody stored.</summary>
     public void WriteKey(int number, Span<byte> destination)
@@ -56,10 +69,17 @@ internal sealed class SessionSet
     {
         var cart = Enumerable.Range(1, 17).Select(item => $$"""{"sku":"{{Mix((ulong)item):x16}}","count":{{item}},"price":19.5}""");
         var session = Encoding.ASCII.GetBytes(
-            """{"cookie":{"originalMaxAge":86400000,"expires":"2027-01-10T12:00:00.000Z","httpOnly":true,"path":"/"},"cart":["""
+            """{"cookie":{"originalMaxAge":86400000,"expires":"2027-01-10T12:00:00.000Z","httpOnly":true,"path":"/"},"seen":"00000000","cart":["""
                 + $$$"""{{{string.Join(',', cart)}}}],"passport":{"user":{{{UserId(0)}}}}}"""
         );
-        return new(count, session.Length, seed: 1) { _ofUser = session };
+        return new(count, session.Length, seed: 1) { _ofUser = session, ChangedAt = session.IndexOf("\"00000000\""u8) + 1 };
+    }
+
+    /// <summary>Sessions as phpredis stores them, for one thread.</summary>
+    public static SessionSet OfPhp(int count, int valueBytes, ulong seed)
+    {
+        var session = Encoding.ASCII.GetBytes($"{StartOfPhp(valueBytes)}{new string(' ', valueBytes - PhpBytes)}\";");
+        return new(count, valueBytes, seed) { _ofPhp = session, Prefix = [.. "PHPREDIS_SESSION:"u8], ChangedAt = PhpBytes - 2 };
     }
 
     /// <summary>Each has nine digits.</summary>
@@ -68,9 +88,16 @@ internal sealed class SessionSet
     /// <summary>The bytes are valid until the next call.</summary>
     public ReadOnlySpan<byte> Value(int number)
     {
+        var random = _pool.AsSpan((int)(Mix(_seed ^ (ulong)number) % PoolLength), ValueBytes);
+        if (_ofPhp is not null)
+        {
+            random[PhpBytes..].CopyTo(_ofPhp.AsSpan(PhpBytes - 2));
+            return _ofPhp;
+        }
+
         if (_ofUser is null)
         {
-            return _pool.AsSpan((int)(Mix(_seed ^ (ulong)number) % PoolLength), ValueBytes);
+            return random;
         }
 
         _ = UserId(number / SessionsPerUser).TryFormat(_ofUser.AsSpan(^11..^2), out _, provider: CultureInfo.InvariantCulture);
@@ -92,5 +119,13 @@ internal sealed class SessionSet
         value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
         return value ^ (value >> 31);
+    }
+
+    /// <summary>The user's name fills the room that the digits of the length leave.</summary>
+    private static string StartOfPhp(int valueBytes)
+    {
+        var cart = $"\";cart|s:{valueBytes - PhpBytes}:\"";
+        var nameLength = PhpBytes - 2 - cart.Length - "user|s:00:\"".Length;
+        return $"user|s:{nameLength}:\"{new string('a', nameLength)}{cart}";
     }
 }

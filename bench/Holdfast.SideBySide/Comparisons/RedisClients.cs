@@ -25,7 +25,7 @@ internal static class RedisClients
             if (run.Has(program))
             {
                 all.Add(await starter.RedisAsync(name, program));
-                versions.Add($"{name} has version {Tool.Run(program, "--version").Split("v=")[1].Split(' ')[0]}.");
+                versions.Add($"{name} has version {run.VersionOf(program)}.");
             }
         }
 
@@ -48,17 +48,6 @@ internal static class RedisClients
             Measure("SET, 32 clients", new RedisBenchmark("set", keys, clients: 32).Run);
             Measure("SET in pipelines of 16", new RedisBenchmark("set", keys, clients: 32, pipeline: 16).Run);
         }
-
-        all.ForEach(contestant => Generator.Fill(contestant, run.Sessions, batch: 16));
-        Measure("GET, 32 light clients", Generator.Of(run.Sessions, Operation.GetHit));
-        Measure("A page", Generator.Of(run.Sessions, Operation.Page));
-        Measure("A page with a lock", Generator.Of(run.Sessions, Operation.LockedPage));
-
-        // The hashes get their own seed, so their keys differ from the strings' keys.
-        var hashes = new SessionSet(run.Sessions.Count, run.Sessions.ValueBytes, seed: 1UL << 60);
-        all.ForEach(contestant => Generator.Fill(contestant, hashes, Operation.FillHashes));
-        Measure("A page of Spring", Generator.Of(hashes, Operation.HashPage));
-        Measure("A page of Spring, one client", Generator.Of(hashes, Operation.HashPage, clients: 1));
 
         foreach (var count in (int[])[100, 10_000])
         {
@@ -86,13 +75,7 @@ internal static class RedisClients
             its answer. So have Redis and Valkey (`appendfsync always`), which take no snapshots and do not rewrite their logs.
             Garnet writes nothing to the disk. {versions}
 
-            - `GET` and `SET` come from `redis-benchmark`. The *light clients* and the other loads come from Holdfast.Load,
-              which checks every reply, and still needs less processor time.
-            - *A page* is `GET` and then `EXPIRE`. One page in ten sends `SET` with `EX` instead of `EXPIRE`. Holdfast keeps a
-              small renewal in memory, while Redis and Valkey write each one to the disk.
-            - *A page with a lock* first takes a lock with `SET … NX`, and ends with a script that deletes it, as phpredis does.
-            - *A page of Spring* is `HGETALL` of four fields, `HMSET` of a changed one, and `PEXPIREAT`. A build that is no release names Spring.
-            - Pages have 32 clients. Each command waits for the reply before it, and a whole page counts as one request.
+            - `GET` and `SET` come from `redis-benchmark`. The other loads come from Holdfast.Load, which checks every reply.
             - *One field* is `HSET` of a new value by one client, in a hash with names of 32 bytes and values of {FieldBytes}.
             - *One member* is `SADD` of a new member and then `SREM` of it, in a set with members of 32 bytes. Both count as one request.
             """;

@@ -50,7 +50,7 @@ internal static class Starts
         Task CrashAsync(Contestant server, int round)
         {
             server.Rest(s_restPatience);
-            Generator.Of(sessions, Operation.WritePage, rate: PagesPerSecond)(server, settings.RoundLength, round);
+            Generator.Of(sessions, Operation.ChangePage, rate: PagesPerSecond)(server, settings.RoundLength, round);
             return server.KillAsync();
         }
     }

@@ -72,14 +72,14 @@ internal static class SteadyPages
                 title,
                 all,
                 settings,
-                UntilRest(Generator.Of(sessions, Operation.WritePage, Clients, rate, pagesPerConnection))
+                UntilRest(Generator.Of(sessions, Operation.ChangePage, Clients, rate, pagesPerConnection))
             );
     }
 
     /// <summary>One long round, because the median of short ones would leave out the one with the rewrite.</summary>
     private static List<string> MeasureSlowest(List<Contestant> all, SessionSet sessions, RunSettings settings)
     {
-        var pages = UntilRest(Generator.Of(sessions, Operation.WritePage, Clients, rate: 2_000));
+        var pages = UntilRest(Generator.Of(sessions, Operation.ChangePage, Clients, rate: 2_000));
         List<string> rows = [];
         foreach (var contestant in all)
         {
@@ -136,7 +136,7 @@ internal static class SteadyPages
     private static string Method() =>
         $"""
             `bench/run steady`, on the embedded store, and on Redis and Valkey with `appendfsync always` and their default rewrites of the log. A page is `GET`
-            and then `SETEX` of one of {Sessions:N0} sessions of 1 KiB, on one of {Clients} connections. Pages are due on schedule, whether or
+            and then `SETEX` of a change to one of {Sessions:N0} sessions of 1 KiB, on one of {Clients} connections. Pages are due on schedule, whether or
             not the last one was answered, and their time counts from then. A new connection is opened after each page, for a later one.
             A turn ends when the server is at rest, so its processor time includes the compactions. The run of five minutes has one round.
             """;

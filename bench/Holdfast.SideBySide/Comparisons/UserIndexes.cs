@@ -50,7 +50,7 @@ internal static class UserIndexes
         [
             ComparisonRun.Measure("A page that only reads", both, settings, Generator.Of(sessions, Operation.GetHit)),
             ComparisonRun.Measure("A page that renews", both, settings, Generator.Of(sessions, Operation.RenewalPage)),
-            ComparisonRun.Measure("A page that saves", both, settings, Generator.Of(sessions, Operation.WritePage)),
+            ComparisonRun.Measure("A page that saves a change", both, settings, Generator.Of(sessions, Operation.ChangePage)),
             ComparisonRun.Measure("A login", both, settings, (contestant, length, _) =>
                 OneClient.Run(contestant, length, () => [sessions.SaveOf(logins++)], (client, command) => client.Ask(command))
             ),

@@ -17,6 +17,9 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
 
     private readonly List<ServerProcess> _processes = [];
 
+    /// <summary>Null for the disk as it is.</summary>
+    public SlowDisk? Disk { get; set; }
+
     /// <summary>A contestant that starts again under the same name finds its data here.</summary>
     public string DataOf(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
 
@@ -62,12 +65,23 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         return AnsweringAsync(name, StartRedis(name, program, port, rewritesLog), port);
     }
 
-    public async Task<Contestant> ProxyAsync(Build build, params Contestant[] instances)
+    /// <summary>Redis without a log and without snapshots.</summary>
+    public Task<Contestant> VolatileRedisAsync(string name)
+    {
+        var port = ServerProcess.FreePort();
+        return AnsweringAsync(name, Start(name, "redis-server", "--bind", "127.0.0.1", "--port", $"{port}", "--save", ""), port);
+    }
+
+    public Task<Contestant> ProxyAsync(Build build, params Contestant[] instances) =>
+        ProxyAsync(build, string.Join(',', instances.Select(one => $"127.0.0.1:{one.Port}")));
+
+    /// <param name="to">The value of <c>proxy.to</c>.</param>
+    public async Task<Contestant> ProxyAsync(Build build, string to)
     {
         var port = ServerProcess.FreePort();
         var configuration = Path.Combine(DataOf(build.Name), "proxy.yaml");
         await File.WriteAllTextAsync(configuration, "admin.listen_port: 0\n");
-        string[] options = ["--redis", $"{port}", "--to", string.Join(',', instances.Select(one => $"127.0.0.1:{one.Port}"))];
+        string[] options = ["--redis", $"{port}", "--to", to];
         return await AnsweringAsync(
             build.Name,
             Start(build.Name, build.Program, ["proxy", "--config", configuration, .. options]),
@@ -176,7 +190,7 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
 
     private ServerProcess Start(string name, string program, params IEnumerable<string> arguments)
     {
-        var process = ServerProcess.Start(program, Path.Combine(DataOf(name), $"{_processes.Count}.log"), arguments);
+        var process = ServerProcess.Start(Disk, program, Path.Combine(DataOf(name), $"{_processes.Count}.log"), arguments);
         _processes.Add(process);
         return process;
     }
