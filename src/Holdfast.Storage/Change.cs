@@ -94,6 +94,9 @@ public readonly record struct Change(ChangeKind Kind, SessionKey Key, Condition 
     /// <summary>True for the put of a session that has a user, or of a lock. It is set only while <see cref="StoreState.IsShortOfSpace"/>.</summary>
     public bool IsNeededByUser { get; init; }
 
+    /// <summary>True for the put that takes a framework's lock on a session, and for the delete by which its holder releases it.</summary>
+    public bool IsSessionLock { get; init; }
+
     /// <summary>True for a put whose value is certainly no session, and gets one of the <see cref="ValueSecrets"/>.</summary>
     public bool NeedsSecret { get; init; }
 

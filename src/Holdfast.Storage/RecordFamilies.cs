@@ -122,6 +122,9 @@ public static class RecordFamilies
     /// <summary>The time of the last backup.</summary>
     public static RecordFamily LastBackup { get; } = Add("backup", "EmbeddedBackups", "for ever", Readable);
 
+    /// <summary>Expires after all locks of sessions that the embedded store has not synced.</summary>
+    public static RecordFamily LockHorizon { get; } = Add("locks", "SessionLocks", "up to 35 seconds", Readable);
+
     /// <summary>How much of the journal RocksDB has.</summary>
     public static RecordFamily MergeMark { get; } = Add("journal", "MergeMark", "for ever", Readable, KeptByEngine);
 

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Holdfast.Storage;
 
 /// <summary>
@@ -106,12 +104,6 @@ public sealed class SlackKeeper(
     /// <summary>Such a framework computes the time from its own clock, so the time gets slack although it repeats no TTL exactly.</summary>
     private static bool NamesCheckedTime(in Change change) => change is { Leeway: Leeway.InAllWrites, Terms.IsAbsolute: true };
 
-    private static bool HasBytes(in Entry stored, in ReadOnlySequence<byte> bytes) =>
-        stored.Kind == EntryKind.Bytes
-        && stored.Value != BytesValue.Omitted
-        && stored.Value.Length == bytes.Length
-        && new SequenceReader<byte>(bytes).IsNext(stored.Value.ToMemory().Span);
-
     /// <summary>Whether a write without a read may replace an entry whose slack a client has seen.</summary>
     private bool IsBlind(in Change change) =>
         change.Terms.Sight == KeySight.Unread && (slack.IsOn || store.State.ReportedSlack.MayBeWrittenBack(store.NowMs));
@@ -134,7 +126,7 @@ public sealed class SlackKeeper(
     private bool IsAlreadyStored(Change change, Entry? entry) =>
         NeedsNoWrite(change, entry)
         && (!IsOfClient(change) || (change.Judge(entry).Status == StoreStatus.Ok && entry?.MayBeLost != true))
-        && (!IsPut(change) || change.Owners is null || entry?.Owners?.Owners.SequenceEqual(change.Owners.Owners) is true);
+        && (!IsPut(change) || SlackRule.HasOwnersOf(entry?.Owners, change));
 
     /// <summary>
     /// Another instance may have changed the key since its copy was made. That is harmless for the usual save of a new value, which
@@ -157,7 +149,7 @@ public sealed class SlackKeeper(
         entry is { } stored
         && MayRenew(change)
         && (NamesCheckedTime(change) || (stored.Slack != SlackState.Barred && SlackRule.RepeatsTtl(stored, TtlMsOf(change))))
-        && (!IsPut(change) || HasBytes(stored, change.Value))
+        && (!IsPut(change) || SlackRule.HasBytesOf(stored, change))
             ? Math.Min(slack.GrantFor(TtlMsOf(change) ?? change.EndsAtMs - store.NowMs), long.MaxValue - change.EndsAtMs)
             : 0;
 

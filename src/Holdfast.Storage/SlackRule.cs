@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Holdfast.Storage;
 
 /// <summary>Keeps slack from adding up when a client reads a TTL and writes it back. It does no I/O.</summary>
@@ -22,6 +24,21 @@ public static class SlackRule
     /// <summary>Whether a command names the TTL that the entry was last written with.</summary>
     /// <param name="ttlMs">Null if the command names no TTL.</param>
     public static bool RepeatsTtl(in Entry entry, long? ttlMs) => entry.EndsAtMs != 0 && ttlMs == entry.TtlSeconds * SecondMs;
+
+    /// <summary>Whether a put stores the bytes that an entry already has. If its key may expire late, such a save is only a renewal.</summary>
+    public static bool HasBytesOf(in Entry stored, in Change put) =>
+        stored.Value != BytesValue.Omitted && HasBytesOf(stored.Kind, stored.Value.ToMemory().Span, put);
+
+    /// <inheritdoc cref="HasBytesOf(in Entry, in Change)"/>
+    public static bool HasBytesOf(EntryKind kind, ReadOnlySpan<byte> stored, in Change put) =>
+        kind == EntryKind.Bytes
+        && put.EntryKind == EntryKind.Bytes
+        && stored.Length == put.Value.Length
+        && new SequenceReader<byte>(put.Value).IsNext(stored);
+
+    /// <summary>Whether the stored stamp already names the users that a put gives its session.</summary>
+    public static bool HasOwnersOf(OwnerStamp? stored, in Change put) =>
+        put.Owners is null || stored?.Owners.SequenceEqual(put.Owners.Owners) is true;
 
     /// <summary>Whether a client may have computed an absolute time from the entry's reported TTL, and so from its slack.</summary>
     /// <remarks>Such a time is near the stored expiry. So is that of a true renewal, but that one also repeats the TTL that got the slack.</remarks>

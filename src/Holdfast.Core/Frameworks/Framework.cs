@@ -172,6 +172,21 @@ public sealed class Framework(string name, string title)
     /// <param name="own">The value of the framework's own setting, or all of a key up to its id.</param>
     public IEnumerable<string> PrefixesFor(string own) => AfterOwnPrefix is "" ? [own] : [own, own.TrimEnd(':') + AfterOwnPrefix];
 
+    /// <summary>Whether a key is the lock of a session. A lock that only appends to the session's key needs the default prefix.</summary>
+    public bool IsLock(ReadOnlySpan<byte> key)
+    {
+        if (Lock is not var (before, after) || !EndsWith(key, after))
+        {
+            return false;
+        }
+
+        var throughId = key[..^after.Length];
+        return before is "" ? HasDefaultKey(throughId) : Id.Ends(throughId) && EndsWith(throughId[..^Id.MinLength], before);
+
+        static bool EndsWith(ReadOnlySpan<byte> name, string end) =>
+            name.Length >= end.Length && Ascii.Equals(name[^end.Length..], end);
+    }
+
     /// <summary>Returns the key that the session's lock would have, or null.</summary>
     public byte[]? LockOf(byte[] key)
     {

@@ -10,6 +10,8 @@ public static class FrameworkLookup
 
     private static readonly Framework[] s_withTimers = [.. FrameworkTable.All.Where(row => row.TimerKey is not null)];
 
+    private static readonly Framework[] s_withLocks = [.. FrameworkTable.All.Where(row => row.Lock is not null)];
+
     private static readonly string[] s_fieldsOfPages =
     [
         .. FrameworkTable.All.Where(row => row.HasConnectionPerPage).Select(row => row.Format.Field).OfType<string>(),
@@ -21,6 +23,20 @@ public static class FrameworkLookup
         foreach (var framework in s_withTimers)
         {
             if (framework.IsTimer(key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a key is the lock that a framework takes on a session.</summary>
+    public static bool IsLock(ReadOnlySpan<byte> key)
+    {
+        foreach (var framework in s_withLocks)
+        {
+            if (framework.IsLock(key))
             {
                 return true;
             }

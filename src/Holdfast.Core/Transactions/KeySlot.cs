@@ -169,6 +169,9 @@ public sealed class KeySlot
     private bool IsPlainWrite =>
         Change == ChangeKind.Renew ? Order.Intent == Intent.None : Order.Intent == Intent.Save && Value is null or StringValue;
 
+    private bool TakesOrReleasesLock =>
+        Change == ChangeKind.Put ? Order.Has(Intent.Create) : Change == ChangeKind.Delete && Order.Has(Intent.Unlock);
+
     private Leeway Leeway =>
         Role switch
         {
@@ -333,6 +336,7 @@ public sealed class KeySlot
         {
             IsPrecaution = isPrecaution,
             IsSession = Session is not null,
+            IsSessionLock = TakesOrReleasesLock && FrameworkLookup.IsLock(Databases.NameOf(Key).Span),
             Owners = Owners,
             NeedsSecret = kind == ChangeKind.Put && _isRecognized && _isNoSession,
             MayEndLogins = kind == ChangeKind.Put && Session is not null && Order.Has(Intent.Remove),

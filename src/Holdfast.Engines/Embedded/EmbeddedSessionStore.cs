@@ -26,7 +26,9 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     private readonly RenewalTable _renewals;
     private readonly WriteQueue _queue;
     private readonly DiskSpaceMonitor _space;
-    private readonly CommitBatch _batch;
+    private readonly KnownAbsences _absences;
+    private readonly QuickRenewals _quickRenewals;
+    private readonly SessionLocks _locks;
     private readonly SlackKeeper _slack;
     private readonly CommitThread _commitThread;
     private readonly JournalSyncer? _syncer;
@@ -93,14 +95,12 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
             FreeSpace = Room,
         };
         _slack = new(this, slack: default, WriteAsync);
-        _batch = new(_current, recent, cache, renewals, ids)
-        {
-            LastTombstoneEndMs = folder.Opener.TombstoneEndMs,
-            FinalTombstones = new(listing),
-            Secrets = secrets,
-        };
+        _absences = new(folder.Opener.TombstoneEndMs ?? NowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs, new(listing));
+        _quickRenewals = new(cache, _absences);
+        _locks = new(SessionLocks.LostUntilMs(_reader.ReadBlocking(RecordFamilies.LockHorizon.Key), NowMs), sync);
+        CommitBatch batch = new(_current, recent, cache, renewals, ids) { Absences = _absences, Locks = _locks, Secrets = secrets };
         _commitThread = new CommitThread(
-            folder.Journal, _current, recovery, _batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
+            folder.Journal, _current, recovery, batch, renewals, _queue, _space, pace, folder.Reserve, () => FreeBytes, _metrics, time, logger, sync)
         {
             CompletesInline = options.CompletesOnWriter,
             Logouts = new(folder.Logouts, _current, recent),
@@ -178,19 +178,25 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
 
     private ValueTask<WriteResult> WriteAsync(ReadOnlyMemory<Change> changes, CancellationToken cancellationToken)
     {
+        long nowMs = NowMs;
         foreach (ref readonly Change change in changes.Span)
         {
             // Here a broken invariant fails one request. On the commit thread, it would end the process.
             change.CheckInvariants();
             Invariant.Check(change.Kind != ChangeKind.Renew || !change.AcceptsAbsence);
+            if (_locks.FindWait(change, nowMs) is { } wait)
+            {
+                return new(wait);
+            }
         }
 
-        if (changes.Span is [{ Kind: ChangeKind.Renew }, ..] && !cancellationToken.IsCancellationRequested && Renewal.TryApply(changes.Span, NowMs))
+        bool onlyRenews = false;
+        if (!cancellationToken.IsCancellationRequested && _quickRenewals.TryApply(changes.Span, nowMs, out onlyRenews))
         {
             return new ValueTask<WriteResult>(WriteResult.Ok);
         }
 
-        return Enqueue(new WriteRequest(changes), cancellationToken);
+        return Enqueue(new WriteRequest(changes) { OnlyRenews = onlyRenews }, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -275,7 +281,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
 
         try
         {
-            _directory.Journal.Seal(_batch.LastTombstoneEndMs);
+            _directory.Journal.Seal(_absences.LastTombstoneEndMs);
         }
         catch (Exception error) when (error.IsDiskError())
         {

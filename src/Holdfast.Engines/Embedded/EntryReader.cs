@@ -61,16 +61,16 @@ internal sealed class EntryReader(
     }
 
     /// <summary>Reads a key that never exists. Returns null if the database answers, or else the reason for the failure.</summary>
-    public string? FindProblem()
+    public string? FindProblem() =>
+        ReadBlocking(ReadinessKey) is { Status: not StoreStatus.NotFound } answer ? answer.Reason ?? "unexpected answer" : null;
+
+    /// <summary>Reads past the cache, on this thread, however long the disk takes.</summary>
+    public EntryResult ReadBlocking(SessionKey key)
     {
         using RocksDatabase? database = current.TryAcquire();
-        if (database is null)
-        {
-            return CurrentDatabase.Reopening;
-        }
-
-        EntryResult answer = Read(database, ReadinessKey, NotCached, mayWait: true)!.Value;
-        return answer.Status == StoreStatus.NotFound ? null : answer.Reason ?? "unexpected answer";
+        return database is null
+            ? new EntryResult(StoreStatus.Unavailable, Reason: CurrentDatabase.Reopening)
+            : Read(database, key, NotCached, mayWait: true)!.Value;
     }
 
     /// <summary>Moves to the thread pool, and waits for a database that is being reopened. Returns null if it still is.</summary>

@@ -27,7 +27,6 @@ internal sealed class CommitBatch(
     private readonly HashSet<KeyRange> _flushed = [];
     private readonly HashSet<Renewal> _frozen = [];
     private readonly List<Renewal> _replaced = [];
-    private readonly AbsentFences _absent = new();
 
     /// <summary>The entries that this batch has deleted by their <see cref="StoredName"/>, as they were before the batch.</summary>
     private readonly Dictionary<SessionKey, Known> _deletedByName = [];
@@ -39,15 +38,20 @@ internal sealed class CommitBatch(
     /// <summary>The cache knows entries by their names, so it is emptied if one without a name gets an expiry.</summary>
     private bool _addsExpiry;
 
-    /// <summary>No tombstone expires later, so a write reads its key's only if a logout has overtaken it. Null while that is unknown.</summary>
-    public long? LastTombstoneEndMs { get; set; }
+    /// <summary>The records of the requests that only take or release locks of sessions.</summary>
+    private int _lockRecords;
 
-    public required FinalTombstoneFilter FinalTombstones { private get; init; }
+    public required KnownAbsences Absences { private get; init; }
+
+    public required SessionLocks Locks { private get; init; }
 
     public required ValueSecrets Secrets { private get; init; }
 
     /// <summary>The batch for the journal, in the memory of its active generation.</summary>
     public List<JournalRecord> Records { get; } = [];
+
+    /// <summary>False if all records are those of <see cref="SessionLocks"/>.</summary>
+    public bool NeedsSync => Records.Count > _lockRecords;
 
     public bool HasFlush => _flushed.Count > 0;
 
@@ -58,7 +62,6 @@ internal sealed class CommitBatch(
     /// <param name="request">Its keys and values must not change before <see cref="Finish"/>.</param>
     public WriteResult Add(WriteRequest request, long nowMs, DiskSpaceMonitor space)
     {
-        LastTombstoneEndMs ??= nowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs;
         try
         {
             if (FindObstacle(request, nowMs, space) is { } obstacle)
@@ -71,6 +74,13 @@ internal sealed class CommitBatch(
             return error.ToResult();
         }
 
+        bool onlyLocks = Locks.NeedsNoSync(request.Changes, nowMs);
+        if (onlyLocks && Locks.RenewHorizon(request.Changes, nowMs) is { } horizon)
+        {
+            Put(horizon.Key, HeaderOf(horizon, EntryKind.Bytes, horizon.EndsAtMs, needsSecret: false, nowMs), horizon.Value);
+        }
+
+        int recordsBefore = Records.Count;
         bool staysInMemory = OnlyRenewsInMemory(request.Changes, nowMs), knowsNames = false;
         foreach (ref readonly Change change in request.Changes)
         {
@@ -79,12 +89,11 @@ internal sealed class CommitBatch(
                 case ChangeKind.Renew when staysInMemory:
                     _entries[change.Key].State.Renewal!.Apply(change);
                     break;
-                case ChangeKind.Put when change.Leeway == Leeway.InAllWrites:
+                case ChangeKind.Put when change.Leeway == Leeway.InAllWrites || request.OnlyRenews:
                     PutWithSlack(change, change.EntryKind, change.Value, earlier: null, change.IsValueImmutable, nowMs);
                     break;
                 case ChangeKind.Put:
-                    LastTombstoneEndMs = Math.Max(LastTombstoneEndMs.Value, Tombstone.IsKey(change.Key) ? change.EndsAtMs : 0);
-                    FinalTombstones.Add(change, nowMs);
+                    Absences.NotePut(change, nowMs);
                     PutAndCache(change.Key, HeaderOf(change, change.EntryKind, change.EndsAtMs, change.NeedsSecret, nowMs), change.Value, change.IsValueImmutable);
                     break;
                 case ChangeKind.Renew when _entries[change.Key] is var (earlier, value, isWritten, _, _):
@@ -108,7 +117,17 @@ internal sealed class CommitBatch(
             }
         }
 
+        _lockRecords += onlyLocks ? Records.Count - recordsBefore : 0;
         return WriteResult.Ok;
+    }
+
+    /// <summary>Call this before the last sync of a clean stop, which puts all locks on the disk.</summary>
+    public void DropLockHorizon()
+    {
+        if (Locks.HasOwnHorizon)
+        {
+            Delete(RecordFamilies.LockHorizon.Key);
+        }
     }
 
     /// <summary>Writes the exact end of a renewal to the disk, so that its memory is free after the commit.</summary>
@@ -170,7 +189,8 @@ internal sealed class CommitBatch(
         }
         else
         {
-            _absent.Clear();
+            Absences.ForgetFences();
+            Locks.ForgetHorizon();
         }
 
         _frozen.ExceptWith(_replaced);
@@ -190,6 +210,7 @@ internal sealed class CommitBatch(
         _frozen.Clear();
         _replaced.Clear();
         _addsExpiry = false;
+        _lockRecords = 0;
         Bytes = 0;
     }
 
@@ -252,8 +273,7 @@ internal sealed class CommitBatch(
                 Find(change.Key, needsValue: false);
             }
 
-            bool hasNoLaterTombstone = change.IgnoresUpToMs > 0 && change.IgnoresUpToMs >= LastTombstoneEndMs;
-            if (change.Condition == Condition.Always || hasNoLaterTombstone || FinalTombstones.Satisfies(change, nowMs) || _absent.Satisfies(change))
+            if (Absences.Satisfy(change, nowMs))
             {
                 continue;
             }
@@ -266,7 +286,7 @@ internal sealed class CommitBatch(
 
             if (found == EntryState.Absent)
             {
-                _absent.Add(change);
+                Absences.NoteAbsent(change);
             }
         }
 
@@ -441,7 +461,6 @@ internal sealed class CommitBatch(
             _replaced.Add(renewal);
         }
 
-        _absent.Remove(id);
         _changed.Add(id);
         known = known with { State = state, Value = value, ValueBytes = (int)value.Length, IsWritten = true };
     }

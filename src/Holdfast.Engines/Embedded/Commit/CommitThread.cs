@@ -109,6 +109,7 @@ internal sealed class CommitThread(
             else if (!isOpen)
             {
                 SettleAll();
+                DropLockHorizon();
                 return;
             }
 
@@ -220,6 +221,15 @@ internal sealed class CommitThread(
         }
     }
 
+    private void DropLockHorizon()
+    {
+        if (recovery.Fault is null)
+        {
+            batch.DropLockHorizon();
+            WriteBatchToLog();
+        }
+    }
+
     /// <summary>Returns null if the batch is in the log, or else the result for its requests.</summary>
     private WriteResult? WriteBatchToLog()
     {
@@ -231,7 +241,7 @@ internal sealed class CommitThread(
             if (batch.Records.Count > 0)
             {
                 // A merge drops the files of a flush. If a power cut then undid the flush, it could uncover older entries below them.
-                journal.Append(batch.Records, sync || batch.HasFlush);
+                journal.Append(batch.Records, (sync && batch.NeedsSync) || batch.HasFlush);
                 metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
                 _wantsMerge |= batch.HasFlush; // only the merge frees the space
             }

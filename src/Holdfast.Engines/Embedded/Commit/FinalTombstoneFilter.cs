@@ -7,7 +7,7 @@ namespace Holdfast.Engines.Embedded.Commit;
 
 /// <summary>
 /// Bloom filters of the final tombstones in the store. Each save of a session checks for one, and this saves that read of the database.
-/// Only the commit thread uses this class.
+/// Only the commit thread adds to them, and every thread may ask.
 /// </summary>
 /// <remarks>
 /// The tombstones of an earlier process are known only by their stored keys, which cost a hash for each check. So they have a filter of their
@@ -18,13 +18,15 @@ internal sealed class FinalTombstoneFilter(KeyListing listing)
     /// <summary>A store with more records than this is not searched, because a stop would have to wait for the search.</summary>
     private const int MostRecordsSearched = 2_000_000;
 
+    private readonly Lock _beginning = new();
+
     /// <summary>Begins at the first check. Its result is null if the search has failed.</summary>
-    private Task<Filter?>? _earlier;
+    private volatile Task<Filter?>? _earlier;
     private long _earlierEndMs;
 
     /// <summary>New tombstones go here. A filter cannot forget one key, so the two take turns.</summary>
-    private Filter? _current;
-    private Filter? _previous;
+    private volatile Filter? _current;
+    private volatile Filter? _previous;
 
     /// <summary>Whether the change checks for a final tombstone that is known not to exist.</summary>
     public bool Satisfies(in Change change, long nowMs) =>
@@ -55,7 +57,7 @@ internal sealed class FinalTombstoneFilter(KeyListing listing)
     {
         if (_earlier is null)
         {
-            (_earlierEndMs, _earlier) = (nowMs + Tombstone.LongestFinalMs, Task.Run(() => Search(nowMs)));
+            BeginSearch(nowMs);
         }
 
         return nowMs <= _earlierEndMs
@@ -66,6 +68,18 @@ internal sealed class FinalTombstoneFilter(KeyListing listing)
                     && found.MayHave(HashOfStored(new EntryKey(key.Utf8.Span, stackalloc byte[EntryKey.DigestBytes]).Stored))
                 )
             );
+    }
+
+    private void BeginSearch(long nowMs)
+    {
+        lock (_beginning)
+        {
+            if (_earlier is null)
+            {
+                _earlierEndMs = nowMs + Tombstone.LongestFinalMs;
+                _earlier = Task.Run(() => Search(nowMs));
+            }
+        }
     }
 
     /// <summary>A stored key does not show its family. So this takes each record that is as small as a final tombstone, and expires as soon.</summary>

@@ -33,6 +33,9 @@ internal sealed class WriteRequest(ReadOnlyMemory<Change> changes) : TaskComplet
         }
     }
 
+    /// <summary>True if each of its puts saves the bytes that are stored. The puts then get slack, as renewals do.</summary>
+    public bool OnlyRenews { get; init; }
+
     /// <summary>Null for a request with changes.</summary>
     public List<EntryRewrite>? Rewrites { get; init; }
 

@@ -72,7 +72,7 @@ internal sealed class JournalFile : IDisposable
         Invariant.Check(records.Count > 0);
         Invariant.Check(_end % Sector.PageBytes == 0 && end % Sector.PageBytes == 0); // no frame rewrites a page of an earlier one
         Invariant.Check(Volatile.Read(ref _syncedEnd) <= _end);
-        SetDirect(sync);
+        SetDirect(sync && !HasUnsyncedWrites); // or the sync would need one write for the earlier frames, and another for this one
 
         // Zeros must be on the disk before a frame is copied over them, or a sync that runs meanwhile could write half a sector. So a frame
         // without a sync gets none. The journal may have extended the file by itself.

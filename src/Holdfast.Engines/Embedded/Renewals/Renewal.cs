@@ -56,9 +56,10 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         notes.Write(Slot, ToNote());
     }
 
-    /// <summary>Applies a commit in memory, whole or not at all. False if it needs the disk, or if a condition does not hold.</summary>
-    /// <remarks>A write that has replaced a basis since it was read either froze the renewal, or did not depend on it.</remarks>
-    public static bool TryApply(ReadOnlySpan<Change> changes, long nowMs)
+    /// <summary>Applies renewals in memory, all or none. False if one needs the disk, or if a condition does not hold.</summary>
+    /// <remarks>A write that has replaced an entry since it was read either froze the renewal, or did not depend on it.</remarks>
+    /// <param name="renewals">That of each change's entry.</param>
+    public static bool TryApply(ReadOnlySpan<Change> changes, ReadOnlySpan<Renewal?> renewals, long nowMs)
     {
         int locked = 0;
         try
@@ -66,7 +67,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
             foreach (ref readonly Change change in changes)
             {
                 // Only the first lock is waited for, so two commits cannot wait for each other.
-                if (Of(change) is not { } renewal || !renewal._lock.TryEnter(locked == 0 ? Timeout.Infinite : 0))
+                if (renewals[locked] is not { } renewal || !renewal._lock.TryEnter(locked == 0 ? Timeout.Infinite : 0))
                 {
                     return false;
                 }
@@ -78,18 +79,18 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
                 }
             }
 
-            foreach (ref readonly Change change in changes)
+            for (int index = 0; index < changes.Length; index++)
             {
-                Of(change)!.Apply(change);
+                renewals[index]!.Apply(changes[index]);
             }
 
-            return locked > 0;
+            return true;
         }
         finally
         {
-            foreach (ref readonly Change change in changes[..locked])
+            foreach (Renewal? renewal in renewals[..locked])
             {
-                Of(change)!._lock.Exit();
+                renewal!._lock.Exit();
             }
         }
     }
@@ -117,9 +118,6 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
         Volatile.Write(ref _endsAtMs, end);
     }
 
-    private static Renewal? Of(in Change change) =>
-        change is { Kind: ChangeKind.Renew, Basis.Value: StoredSessionValue basis } ? basis.State.Renewal : null;
-
     /// <summary>Whether the end on the disk serves for a renewal too. The caller has the lock, or has frozen this object.</summary>
     public bool Covers(in Change change, long nowMs)
     {
@@ -134,7 +132,7 @@ internal sealed class Renewal(SessionKey key, long writeId, long version, long s
             && isNear
             && (nowMs <= ChangesUntilMs || end == _endsAtMs)
             && change.Slack == Slack
-            && change.Owners is null
+            && (change.Owners is null || change.Kind == ChangeKind.Put)
             && change.Accepts(version, _endsAtMs);
     }
 }
