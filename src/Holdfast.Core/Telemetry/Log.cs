@@ -70,6 +70,9 @@ public static partial class Log
     [LoggerMessage(1109, LogLevel.Warning, "At most {Connections} client connections instead of {Wanted}: this process may open {OpenFiles} files, and not all are for clients. For more clients, raise ulimit -n or LimitNOFILE=")]
     public static partial void ConnectionsLowered(this ILogger logger, int connections, int wanted, int openFiles);
 
+    [LoggerMessage(1161, LogLevel.Error, "A link of a proxy was closed because of a fault of this program")]
+    public static partial void LinkFailed(this ILogger logger, Exception exception);
+
     [LoggerMessage(1108, LogLevel.Error, "The background loop '{Loop}' failed and starts again in {DelaySeconds} s")]
     public static partial void BackgroundLoopFailed(this ILogger logger, Exception? exception, string loop, double delaySeconds);
 

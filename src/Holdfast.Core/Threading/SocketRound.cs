@@ -31,6 +31,10 @@ public sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
     private List<Action> _waiting = [];
     private List<Action> _due = [];
 
+    // Only the socket thread uses these.
+    private readonly List<Action> _last = [];
+    private bool _isEnding;
+
     // Threads may lose each other's updates. That only changes when a reply leaves.
     private int _lonelyRounds;
     private int _skipsLeft;
@@ -66,6 +70,22 @@ public sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
         }
     }
 
+    /// <summary>Runs an action at the end of the present socket thread's round, however few replies that has. Any other thread runs it at once.</summary>
+    public static void RunAtEnd(Action action)
+    {
+        if (s_current is not { } round)
+        {
+            action();
+            return;
+        }
+
+        round._last.Add(action);
+        if (round is { _last.Count: 1, _isEnding: false })
+        {
+            round.RequestEnd();
+        }
+    }
+
     public SocketRound GetAwaiter() => this;
 
     public void GetResult() { }
@@ -83,13 +103,15 @@ public sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
             }
         }
 
-        requestEnd!();
+        RequestEnd();
     }
 
     /// <summary>Continues all that have waited. Only the socket thread calls this, and so becomes known to <see cref="Current"/>.</summary>
     public void End()
     {
         s_current = Thread.CurrentThread.IsThreadPoolThread ? null : this;
+        _isEnding = true;
+        RunLast(); // first too, because an action can add replies, or give another process work
         lock (_lock)
         {
             (_due, _waiting) = (_waiting, _due);
@@ -101,7 +123,22 @@ public sealed class SocketRound(Action? requestEnd) : ICriticalNotifyCompletion
             _skipsLeft = _lonelyRounds == MaxLonelyRounds ? RepliesWithoutWait : 0;
             _due.ForEach(static continuation => continuation());
             _due.Clear();
+            RunLast();
         }
+
+        _isEnding = false;
+    }
+
+    private void RequestEnd() => requestEnd!();
+
+    private void RunLast()
+    {
+        for (var index = 0; index < _last.Count; index++)
+        {
+            _last[index]();
+        }
+
+        _last.Clear();
     }
 
     private async Task RunAsync(Socket bell)

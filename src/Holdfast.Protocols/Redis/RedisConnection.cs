@@ -1,5 +1,3 @@
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Holdfast.Access;
 using Holdfast.Limiting;
 using Holdfast.Protocols.Redis.Batching;
@@ -29,7 +27,7 @@ public sealed class RedisConnection : ICommandHandler, IDisposable
     private RedisConnection(Dispatcher dispatcher, AccessControl? access, ClientConnection connection)
     {
         (_dispatcher, _sessions, _connection) = (dispatcher, dispatcher.Server.Sessions, connection);
-        var certificate = AccessList.CredentialOf((connection.Wire.Stream as SslStream)?.RemoteCertificate as X509Certificate2);
+        var certificate = AccessList.CredentialOf(connection.Wire.Certificate);
         WaitingClient waiting = new(_sessions.Waits, _sessions.Limits, dispatcher.Requests, connection.HasGivenUp);
         waiting.Past.DrawId();
         Client = new Client(dispatcher.Server.Clients, connection, new Login(access, certificate), _sessions, waiting);

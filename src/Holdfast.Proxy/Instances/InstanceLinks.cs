@@ -22,9 +22,9 @@ public sealed class InstanceLinks(ProxiedInstance instance, INetwork network, Bu
     /// <summary>The clients that have a link to the instance.</summary>
     public int Clients => Volatile.Read(ref _clients);
 
-    /// <summary>Opens a link for a probe.</summary>
+    /// <summary>Opens a link for a probe. It has a connection of its own, so that no client can hold it up.</summary>
     public Task<Link> ConnectAsync(CancellationToken cancellationToken) =>
-        Link.OpenAsync(network, instance.Address, budget, cancellationToken);
+        Link.OpenAsync(network.ConnectAsync(instance.Address, cancellationToken), budget, cancellationToken);
 
     /// <summary>Returns an idle link for a client, or null. Give it back with <see cref="Release"/>.</summary>
     /// <param name="asksSocket">As for <see cref="Link.IsOpen"/>.</param>
@@ -141,7 +141,11 @@ public sealed class InstanceLinks(ProxiedInstance instance, INetwork network, Bu
         });
         try
         {
-            var link = await ConnectAsync(timeout.Token);
+            var link = await (
+                instance.Report is { TakesTrunks: true }
+                    ? Link.OpenAsync(network.ShareAsync(instance.Address, timeout.Token), budget, timeout.Token)
+                    : ConnectAsync(timeout.Token)
+            );
             if (!wanted.TrySetResult(link))
             {
                 link.Rest();

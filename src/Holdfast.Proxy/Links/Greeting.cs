@@ -26,6 +26,19 @@ internal static class Greeting
         };
     }
 
+    /// <summary>Turns a new connection into a trunk. The instance sends nothing behind its reply until a link has opened.</summary>
+    /// <exception cref="IOException">The server does not agree.</exception>
+    public static async Task AskForTrunkAsync(Stream stream, CancellationToken cancellationToken)
+    {
+        var reply = new byte["+OK\r\n".Length];
+        await stream.WriteAsync("*2\r\n$5\r\nPROXY\r\n$5\r\nTRUNK\r\n"u8.ToArray(), cancellationToken);
+        await stream.ReadExactlyAsync(reply, cancellationToken);
+        if (!reply.SequenceEqual("+OK\r\n"u8))
+        {
+            throw new HandshakeException("it takes no trunk");
+        }
+    }
+
     private static async Task<ReadOnlyMemory<byte>> AskAsync(Link link, Arguments command, CancellationToken cancellationToken)
     {
         try

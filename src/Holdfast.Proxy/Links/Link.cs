@@ -28,16 +28,14 @@ public sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Strea
     /// <summary>Gets each message that <see cref="TryRead"/> meets. Null until the link has a subscription.</summary>
     public Action<ReadOnlyMemory<byte>>? OnMessage { get; set; }
 
-    /// <summary>Connects, and introduces the link to its instance.</summary>
+    /// <summary>Waits for the connection, and introduces the link to its instance.</summary>
     /// <exception cref="IOException">No instance answers there.</exception>
-    public static async Task<Link> OpenAsync(
-        INetwork network,
-        InstanceAddress address,
+    public static async Task<Link> OpenAsync(Task<Wire> connecting,
         BufferBudget budget,
         CancellationToken cancellationToken
     )
     {
-        Link link = new(await network.ConnectAsync(address, cancellationToken), budget);
+        Link link = new(await connecting, budget);
         try
         {
             link.Process = await Greeting.ExchangeAsync(link, cancellationToken);

@@ -1,22 +1,40 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using Holdfast.Options;
+using Holdfast.Protocols.Resp;
 using Holdfast.Protocols.Resp.Protocol;
 
 namespace Holdfast.Proxy.Links;
 
 /// <summary>Reaches the instances over TCP, with TLS if <c>proxy.tls</c> asks for it.</summary>
-/// <exception cref="IOException">A file of <c>proxy.tls</c> cannot be used.</exception>
-public sealed class SocketNetwork(ProxyOptions options) : INetwork
+public sealed class SocketNetwork : INetwork
 {
     /// <summary>Firewalls forget idle connections after some minutes, and then drop their packets silently.</summary>
     private const int KeepAliveSeconds = 30;
 
-    private readonly ClientTls? _tls = options.ReadTls();
+    private readonly string? _serverName;
+    private readonly ClientTls? _tls;
+    private readonly Func<Socket, NetworkStream> _openTrunk;
+    private readonly TimeProvider _time;
+    private readonly TrunkPool _trunks;
+
+    /// <param name="openTrunk">Returns a stream that owns the socket of a trunk, and that a socket thread reads.</param>
+    /// <param name="trunks">The number of trunks to each instance.</param>
+    /// <exception cref="IOException">A file of <c>proxy.tls</c> cannot be used.</exception>
+    public SocketNetwork(ProxyOptions options, Func<Socket, NetworkStream> openTrunk, int trunks, TimeProvider time)
+    {
+        (_serverName, _tls, _openTrunk, _time) = (options.TlsServerName, options.ReadTls(), openTrunk, time);
+        _trunks = new(ConnectTrunkAsync, trunks, time);
+    }
 
     /// <summary>Reads the certificates again, for new connections.</summary>
     /// <exception cref="IOException">A file cannot be used. The old ones stay.</exception>
-    public void Reload() => _tls?.Reload();
+    public void Reload()
+    {
+        _tls?.Reload();
+        _trunks.RetireAll();
+    }
 
     public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
@@ -32,9 +50,28 @@ public sealed class SocketNetwork(ProxyOptions options) : INetwork
 
     public async Task<Wire> ConnectAsync(InstanceAddress address, CancellationToken cancellationToken)
     {
-        var tls = _tls?.OptionsFor(options.TlsServerName ?? address.Host);
-        var (stream, socket) = await Dialer.ConnectAsync(address.EndPoint, tls, KeepAliveSeconds, cancellationToken);
+        var (stream, socket) = await Dialer.ConnectAsync(address.EndPoint, TlsFor(address), KeepAliveSeconds, cancellationToken);
         return new(stream, () => HasInput(socket), DrawName());
+    }
+
+    public Task<Wire> ShareAsync(InstanceAddress address, CancellationToken cancellationToken) =>
+        _trunks.OpenAsync(address, DrawName(), cancellationToken);
+
+    private SslClientAuthenticationOptions? TlsFor(InstanceAddress address) => _tls?.OptionsFor(_serverName ?? address.Host);
+
+    private async Task<ProxyTrunk> ConnectTrunkAsync(InstanceAddress address, CancellationToken cancellationToken)
+    {
+        var (stream, socket) = await Dialer.ConnectAsync(address.EndPoint, TlsFor(address), KeepAliveSeconds, cancellationToken, _openTrunk);
+        try
+        {
+            await Greeting.AskForTrunkAsync(stream, cancellationToken);
+            return new(stream, () => ClientSockets.HasClosed(socket), _time);
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
     }
 
 #pragma warning disable RS0030 // This is the injected source. RandomNumberGenerator would load OpenSSL, which takes 4 MiB.

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Holdfast.Limiting;
 using Holdfast.Protocols.Resp;
 using Holdfast.Protocols.Resp.Connections;
@@ -35,6 +36,7 @@ internal sealed class BareConnection : DefaultConnectionContext
     public static ConnectionDelegate OpenStream(
         Func<ClientConnection, Task> serve,
         ServerCertificate? certificate,
+        TrunkedLinks links,
         TimeProvider time
     ) =>
         async connection =>
@@ -44,10 +46,11 @@ internal sealed class BareConnection : DefaultConnectionContext
             await using var secure = certificate is null ? null : new SslStream(plain);
             if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
             {
-                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, client =>
+                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, async client =>
                 {
-                    bare.Features.Get<ConnectionLogin>()?.IsComplete = () => client.Handler is { IsLoggedIn: true };
-                    return serve(client);
+                    bare.Features.Get<ConnectionLogin>()?.IsComplete = () => client.IsLoggedIn;
+                    await serve(client);
+                    await (client.IsTrunk ? links.ServeAsync(client) : Task.CompletedTask);
                 });
             }
         };
@@ -71,6 +74,8 @@ internal sealed class BareConnection : DefaultConnectionContext
         return new(stream, () => ClientSockets.HasClosed(Socket), Abort, stopping)
         {
             Socket = Socket,
+            Certificate = (stream as SslStream)?.RemoteCertificate as X509Certificate2,
+            MayBecomeTrunk = true,
             HasWaitedForStart = HasWaitedForStart,
             Remote = RemoteEndPoint,
             Local = LocalEndPoint,

@@ -128,7 +128,8 @@ internal sealed class RedisListeners
     private void Run(ListenOptions listen, Func<ClientConnection, Task> serve, ServerCertificate? certificate)
     {
         listen.Use(_limits.Count);
-        listen.Run(BareConnection.OpenStream(serve, certificate, _time).Invoke);
+        TrunkedLinks links = new(serve, _limits, _time, listen.ApplicationServices.GetRequiredService<ILogger<TrunkedLinks>>());
+        listen.Run(BareConnection.OpenStream(serve, certificate, links, _time).Invoke);
     }
 
     /// <param name="Primary">The port that it names.</param>

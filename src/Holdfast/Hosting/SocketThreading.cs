@@ -26,6 +26,9 @@ internal static class SocketThreading
     private static readonly List<ReceiveLoop> s_loops = [];
     private static uint s_redisClients;
 
+    /// <summary>A proxy has as many trunks to each instance.</summary>
+    public static int ProxyThreads => Math.Min((Environment.ProcessorCount + 1) / 2, 4);
+
     /// <summary>
     /// Sets options that the runtime reads only once. Call this before the first socket is
     /// created. A later call does not change the threads, and requests are only slower.
@@ -34,10 +37,7 @@ internal static class SocketThreading
     {
         // The requests of one protocol get half of the processors. The other half is for the storage, the garbage collector and the pool.
         var half = (Environment.ProcessorCount + 1) / 2;
-        while (servesRedis && s_loops.Count < half && Platform.Current.CreateEpoll() is { } epoll)
-        {
-            s_loops.Add(new(epoll));
-        }
+        StartLoops(servesRedis ? half : 0);
 
         // An HTTP request costs so much more than a command that a second thread pays even on two processors.
         var threads = Math.Max(half, Math.Min(Environment.ProcessorCount, 2));
@@ -53,8 +53,20 @@ internal static class SocketThreading
             ? new(socket, ownsSocket: true)
             : s_loops[(int)(Interlocked.Increment(ref s_redisClients) % s_loops.Count)].Open(socket);
 
-    /// <summary>As <see cref="Choose"/>. All work of a proxy is on its sockets, and one thread would limit it.</summary>
-    public static void ChooseForProxy() => RunInline(threads: Math.Min(Environment.ProcessorCount, 8));
+    /// <summary>As <see cref="Choose"/>. The other processors are for the application beside the proxy.</summary>
+    public static void ChooseForProxy()
+    {
+        StartLoops(ProxyThreads);
+        RunInline(ProxyThreads);
+    }
+
+    private static void StartLoops(int count)
+    {
+        while (s_loops.Count < count && Platform.Current.CreateEpoll() is { } epoll)
+        {
+            s_loops.Add(new(epoll));
+        }
+    }
 
     private static void RunInline(int threads)
     {

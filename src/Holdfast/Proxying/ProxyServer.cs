@@ -35,7 +35,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         (_options, _time) = (options, time);
         _files = new FileWatch(time);
         WatchFiles();
-        _network = new SocketNetwork(options.Proxy);
+        _network = new SocketNetwork(options.Proxy, SocketThreading.OpenRedisStream, SocketThreading.ProxyThreads, time);
         _linkExpiries = ReadLinkExpiries(options.Proxy);
         _listeners = new ProxyListeners(options, time);
         _host = new ServerHost(options, _listeners, time, logOutput);

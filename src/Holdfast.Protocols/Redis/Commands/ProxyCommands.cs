@@ -32,6 +32,7 @@ internal static class ProxyCommands
     private static readonly Subcommands s_subcommands = new(
         [
             new("PROBE", 2, ProbeAsync),
+            new("TRUNK", 2, BecomeTrunk),
             new("RESET", 2, Reset),
             new("CLIENT", -2, NameClient),
             new("LOADED", 3, TakeLoad),
@@ -95,9 +96,17 @@ internal static class ProxyCommands
             MaxValueBytes = sessions.Limits.CommandValueBytes.Most,
             TakesClientAddress = true,
             ReportsLoads = true,
+            TakesTrunks = call.Client.Connection.Wire.MayBecomeTrunk,
             Clients = call.Server.Report.ReadClients(call.Client.Login.IsComplete),
         };
         return Reply.String(report.ToJson());
+    }
+
+    private static Reply BecomeTrunk(Call call)
+    {
+        var (client, connection) = (call.Client, call.Client.Connection);
+        connection.IsTrunk = connection.Wire.MayBecomeTrunk && client.Dialect is not ProxyLink && !client.Inbox.IsSubscribed;
+        return connection.IsTrunk ? Reply.Ok : throw Errors.Syntax();
     }
 
     /// <summary>Prepares the connection for another client of the proxy.</summary>

@@ -58,6 +58,14 @@ public sealed class ClientConnection : IDisposable
     /// <summary>Null while the server starts.</summary>
     public ICommandHandler? Handler { get; private set; }
 
+    /// <summary>Whether its client has sent <c>PROXY TRUNK</c>. After the reply, a <see cref="Trunks.TrunkServer"/> takes the input.</summary>
+    public bool IsTrunk { get; set; }
+
+    /// <summary>For a trunk: whether one of its links has logged in. A proxy has no password of its own.</summary>
+    public Func<bool>? HasLoggedInLink { get; set; }
+
+    public bool IsLoggedIn => Handler is { IsLoggedIn: true } || HasLoggedInLink?.Invoke() is true;
+
     /// <summary>Null if the client may stay idle for ever.</summary>
     public IdleTimer? Idle { get; private set; }
 
@@ -137,7 +145,7 @@ public sealed class ClientConnection : IDisposable
 
         void Check(object? state)
         {
-            if (handler.IsLoggedIn)
+            if (handler.IsLoggedIn || IsLoggedIn)
             {
                 _login?.Dispose();
             }
@@ -170,10 +178,10 @@ public sealed class ClientConnection : IDisposable
     /// <inheritdoc cref="Backlog.WaitAsync"/>
     public async Task WhenInputAsync() => await Backlog.WaitAsync();
 
-    /// <summary>Closes the connection after the commands that have arrived.</summary>
+    /// <summary>Closes the connection after the commands that have arrived. A trunk stays until its links have stopped.</summary>
     public void Stop()
     {
-        if (!TryEnter(ConnectionState.Stopping))
+        if (IsTrunk || !TryEnter(ConnectionState.Stopping))
         {
             return;
         }

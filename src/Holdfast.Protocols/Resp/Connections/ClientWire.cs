@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Holdfast.Threading;
 
 namespace Holdfast.Protocols.Resp.Connections;
@@ -12,6 +13,12 @@ public sealed record ClientWire(Stream Stream, Func<bool> HasClosed, Action Abor
 {
     /// <summary>Null for a connection in memory.</summary>
     public Socket? Socket { get; init; }
+
+    /// <summary>The client's; null if it has shown none.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>Whether the listener can serve this connection as a <see cref="Trunks.Trunk"/>.</summary>
+    public bool MayBecomeTrunk { get; init; }
 
     public PauseWatch? Pauses { get; init; } = PauseWatch.OfProcess;
 

@@ -1,6 +1,7 @@
 using Holdfast.Limiting;
 using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Protocols.Resp.Trunks;
 using Holdfast.Storage;
 using Holdfast.Threading;
 
@@ -34,7 +35,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
         do
         {
             connection.Idle?.Stop();
-            var socketRound = SocketRound.Current;
+            var socketRound = connection.Wire.Stream is TrunkLink ? null : SocketRound.Current; // a trunk sends in rounds itself
             _reader.MaxArgumentBytes = handler.MaxArgumentBytes;
             _input.BeginRound();
             await handler.BeginRoundAsync();
@@ -67,7 +68,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
 
             Invariant.Check(handler.IsIdle && (_next is null || connection.IsClosing));
             _input.EndRound();
-            if (!connection.Output.Bytes.IsEmpty)
+            if (!connection.Output.Bytes.IsEmpty && socketRound is not null)
             {
                 await socketRound;
             }
@@ -81,11 +82,11 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
             }
 
             await (
-                handler.IsSubscribed && !connection.IsClosing
+                connection.IsTrunk ? default : handler.IsSubscribed && !connection.IsClosing
                     ? new(handler.ListenAsync(connection.WhenInputAsync()))
                     : connection.Backlog.WaitAsync()
             );
-        } while (!connection.IsClosing && !connection.Backlog.HasEnded);
+        } while (!connection.IsClosing && !connection.Backlog.HasEnded && !connection.IsTrunk);
     }
 
     public void Dispose()

@@ -10,12 +10,14 @@ public static class Dialer
 {
     /// <summary>Returns a stream, and the socket that it owns.</summary>
     /// <param name="tls">Null without TLS.</param>
+    /// <param name="open">Returns a stream that owns the connected socket. Null for .NET's usual one.</param>
     /// <exception cref="IOException">The server cannot be reached, or TLS has failed with a <see cref="HandshakeException"/>.</exception>
     public static async Task<(Stream Stream, Socket Socket)> ConnectAsync(
         EndPoint server,
         SslClientAuthenticationOptions? tls,
         int keepAliveSeconds,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Func<Socket, NetworkStream>? open = null
     )
     {
         Socket? socket = null;
@@ -28,9 +30,9 @@ public static class Dialer
                 IPEndPoint => new(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
                 _ => new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
             };
-            await socket.ConnectAsync(server, cancellationToken);
+            await (open is null ? socket.ConnectAsync(server, cancellationToken) : ConnectUnwatchedAsync(socket, server, cancellationToken));
             ClientSockets.KeepAlive(socket, keepAliveSeconds);
-            NetworkStream plain = new(socket, ownsSocket: true);
+            var plain = open?.Invoke(socket) ?? new(socket, ownsSocket: true);
             if (tls is null)
             {
                 return (plain, socket);
@@ -55,4 +57,10 @@ public static class Dialer
             throw;
         }
     }
+
+    /// <summary>After an asynchronous connect, .NET's socket thread would wake up for each input, although another thread reads it.</summary>
+    private static async ValueTask ConnectUnwatchedAsync(Socket socket, EndPoint server, CancellationToken cancellationToken) =>
+        await Task
+            .Factory.StartNew(() => socket.Connect(server), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .WaitAsync(cancellationToken);
 }

@@ -52,6 +52,9 @@ public sealed record InstanceReport(string Process, string Version)
     /// <summary>Whether it knows <see cref="LoadReport"/>. 0.7.0 does not.</summary>
     public bool ReportsLoads { get; init; }
 
+    /// <summary>Whether it knows <c>PROXY TRUNK</c>. 0.7.0 does not.</summary>
+    public bool TakesTrunks { get; init; }
+
     public ClientReport? Clients { get; init; }
 
     /// <exception cref="JsonException">It is no report.</exception>

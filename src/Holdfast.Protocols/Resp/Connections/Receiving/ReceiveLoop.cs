@@ -11,7 +11,7 @@ namespace Holdfast.Protocols.Resp.Connections.Receiving;
 /// </summary>
 /// <remarks>
 /// Only Linux has this loop, and sends still go through .NET. One client gets 1.23 times the rate of GET, and 1.19 times from
-/// <c>BusyPolling</c> alone. <c>SocketThreading</c> has the method. The proxy would gain at most 10 %, so it has no such loop.
+/// <c>BusyPolling</c> alone. <c>SocketThreading</c> has the method.
 /// </remarks>
 public sealed class ReceiveLoop : IDisposable
 {
