@@ -10,6 +10,7 @@ using Holdfast.Engines.Embedded.RocksDb;
 using Holdfast.Engines.Features;
 using Holdfast.Storage;
 using Holdfast.Storage.Sealing;
+using Holdfast.Threading;
 
 namespace Holdfast.Engines.Embedded;
 
@@ -38,6 +39,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly long _minFreeBytes;
+    private Action? _commitLocks;
     private bool _disposed;
 
     private EmbeddedSessionStore(
@@ -196,7 +198,14 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
             return new ValueTask<WriteResult>(WriteResult.Ok);
         }
 
-        return Enqueue(new WriteRequest(changes) { OnlyRenews = onlyRenews }, cancellationToken);
+        bool onlyLocks = _locks.NeedsNoSync(changes.Span, nowMs);
+        ValueTask<WriteResult> result = Enqueue(new WriteRequest(changes) { OnlyRenews = onlyRenews }, wakes: !onlyLocks, cancellationToken);
+        if (onlyLocks)
+        {
+            SocketRound.RunAtEnd(_commitLocks ??= _commitThread.CommitLocksHere); // the locks of one round share a frame
+        }
+
+        return result;
     }
 
     /// <inheritdoc/>
@@ -331,10 +340,13 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         }
     }
 
-    private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken)
+    private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken) =>
+        Enqueue(request, wakes: true, cancellationToken);
+
+    private ValueTask<WriteResult> Enqueue(WriteRequest request, bool wakes, CancellationToken cancellationToken)
     {
         Task<WriteResult> task = request.Begin(cancellationToken);
-        if (_queue.Add(request) is { } reason)
+        if (_queue.Add(request, wakes) is { } reason)
         {
             request.Refuse(WriteResult.Unavailable(reason));
         }

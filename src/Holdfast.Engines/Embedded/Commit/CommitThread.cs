@@ -46,6 +46,7 @@ internal sealed class CommitThread(
     private readonly MergeThread _merges = new(journal, current, recovery);
     private Thread? _thread;
     private FailedBatch? _inDoubt;
+    private Predicate<WriteRequest>? _isQuick;
     private bool _wantsMerge;
     private long _mergedAtSpaceCheck;
     private volatile StopPreparation? _stop;
@@ -76,13 +77,46 @@ internal sealed class CommitThread(
             _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
+    /// <summary>
+    /// Commits the waiting requests on the caller's thread, if the commit thread sleeps and they only take or release locks of sessions.
+    /// They need no sync, so two changes of threads would cost more than their commit. In any other case, this wakes the commit thread.
+    /// </summary>
+    public void CommitLocksHere()
+    {
+        if (queue.TryBorrowWriter())
+        {
+            try
+            {
+                recovery.HandleReport(Now);
+                if (recovery.Fault is null && !space.IsShort && !journal.IsFull(reserve.IsInUse) && renewals.ExcessBytes <= 0)
+                {
+                    queue.TakeIfAll(_taken, BatchMax, _isQuick ??= request => batch.Locks.AreCovered(request.Changes, NowMs));
+                }
+
+                if (_taken.Count > 0)
+                {
+                    Commit();
+                }
+            }
+            finally
+            {
+                queue.ReturnWriter();
+            }
+        }
+
+        queue.Wake();
+    }
+
     /// <summary>Waits for a merge that runs.</summary>
     public void Dispose() => _merges.Dispose();
 
     private TimeSpan Now => DiskClock.GetElapsedTime(_started);
 
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
     private void Run()
     {
+        queue.BecomeWriter();
         while (true)
         {
             // Free space is also checked while there are no writes. Otherwise the store would stay unready after space is free again.
@@ -139,7 +173,7 @@ internal sealed class CommitThread(
         }
 
         Invariant.Check(_decided.Count == 0 && batch.Records.Count == 0); // nothing is left of an earlier batch
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = NowMs;
         foreach (WriteRequest request in _taken)
         {
             request.Outcome = batch.Add(request, nowMs, space);
@@ -211,7 +245,7 @@ internal sealed class CommitThread(
         TimeSpan left = SettlingMax - (_stop?.SettlingTime ?? TimeSpan.Zero);
         while (renewals.OldestFirst.Any() && recovery.Fault is null && !space.RefusesValues)
         {
-            Settle(left > TimeSpan.Zero ? BatchBytesMax / 8 : RenewalTable.StepBytes, time.GetUtcNow().ToUnixTimeMilliseconds());
+            Settle(left > TimeSpan.Zero ? BatchBytesMax / 8 : RenewalTable.StepBytes, NowMs);
             if (WriteBatchToLog() is not null || Now - began >= left)
             {
                 return;

@@ -10,7 +10,7 @@ namespace Holdfast.Engines.Embedded.Commit;
 /// page goes on running on another machine. So before the store grants such a lock, it syncs the <em>horizon</em>: a record that expires
 /// after all these locks, and that has the id of the machine's boot. A process that finds the horizon of another boot grants no lock of a
 /// session until that record has expired.
-/// <para>Only the commit thread uses this class, except for <see cref="FindWait"/>.</para>
+/// <para>Only the commit thread uses this class, except for <see cref="FindWait"/> and <see cref="NeedsNoSync"/>.</para>
 /// </remarks>
 /// <param name="lostUntilMs">Until this time, a page may hold a lock that a power cut has lost.</param>
 /// <param name="syncs">False with <see cref="Durability.Relaxed"/>, which promises nothing about a power cut.</param>
@@ -67,15 +67,13 @@ internal sealed class SessionLocks(long lostUntilMs, bool syncs)
         return hasLock && syncs;
     }
 
+    /// <summary>Whether a commit needs no sync, not even that of a later horizon.</summary>
+    public bool AreCovered(ReadOnlySpan<Change> changes, long nowMs) => NeedsNoSync(changes, nowMs) && LastEndOf(changes) <= _horizonMs;
+
     /// <summary>Returns the put of a later horizon if the present one does not cover the new locks. That put must be synced.</summary>
     public Change? RenewHorizon(ReadOnlySpan<Change> changes, long nowMs)
     {
-        var lastEndMs = 0L;
-        foreach (ref readonly var change in changes)
-        {
-            lastEndMs = Math.Max(lastEndMs, change is { IsSessionLock: true, Kind: ChangeKind.Put } ? change.EndsAtMs : 0);
-        }
-
+        var lastEndMs = LastEndOf(changes);
         if (lastEndMs <= _horizonMs)
         {
             return null;
@@ -91,4 +89,15 @@ internal sealed class SessionLocks(long lostUntilMs, bool syncs)
 
     /// <summary>Call this after a failed commit, which may have had the last horizon.</summary>
     public void ForgetHorizon() => _horizonMs = 0;
+
+    private static long LastEndOf(ReadOnlySpan<Change> changes)
+    {
+        var lastEndMs = 0L;
+        foreach (ref readonly var change in changes)
+        {
+            lastEndMs = Math.Max(lastEndMs, change is { IsSessionLock: true, Kind: ChangeKind.Put } ? change.EndsAtMs : 0);
+        }
+
+        return lastEndMs;
+    }
 }
