@@ -35,6 +35,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     private readonly JournalSyncer? _syncer;
     private readonly SpaceReclaimer _reclaimer;
     private readonly ExpiryThread _expiry;
+    private readonly SpentTables _spentTables;
     private readonly StoreMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -123,6 +124,8 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         _expiry = new ExpiryThread(folder.Clock, _reclaimer, () => notes.Sync(NowMs), logger);
         _expiry.Start();
         _commitThread.Start();
+        _spentTables = new(folder.Database, () => Room.BytesForValues);
+        _spentTables.Start();
     }
 
     /// <summary>Opens the store in <see cref="EmbeddedStoreOptions.Path"/>, or makes one in an absent or empty folder.</summary>
@@ -275,6 +278,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         _metrics.Dispose();
         await _expiry.StopAsync();
         _expiry.Dispose();
+        _spentTables.Dispose();
         await _commitThread.StopAsync();
         _syncer?.Dispose();
         _commitThread.Dispose();

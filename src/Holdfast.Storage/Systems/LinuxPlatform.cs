@@ -186,6 +186,25 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         }
     }
 
+    public override int? CountNames(SafeFileHandle file)
+    {
+        const uint Links = 0x4; // STATX_NLINK
+        const int LinksAt = 16;
+        const int EmptyPath = 0x1000; // AT_EMPTY_PATH
+        Span<byte> status = stackalloc byte[256];
+        try
+        {
+            bool isKnown =
+                ReadStatus((int)file.DangerousGetHandle(), "", EmptyPath, Links, status) == 0
+                && (BitConverter.ToUInt32(status) & Links) != 0;
+            return isKnown ? BitConverter.ToInt32(status[LinksAt..]) : null;
+        }
+        catch (EntryPointNotFoundException) // an old C library
+        {
+            return null;
+        }
+    }
+
     public override void CopyOwner(string from, string to)
     {
         const uint Owners = 0x18; // STATX_UID and STATX_GID
