@@ -41,17 +41,20 @@ public sealed class InstancePool(InstanceNames names, INetwork network, Limits l
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Returns the instance in the best state. The one with fewer clients wins a tie. Null if no instance takes commands.</summary>
+    /// <summary>Returns the instance in the best state. The <see cref="Placement"/> decides a tie. Null if no instance takes commands.</summary>
     public ProxiedInstance? Choose(Func<ProxiedInstance, bool>? isAllowed = null)
     {
         ProxiedInstance? chosen = null;
         foreach (var one in _all)
         {
-            var isBetter = chosen is null || (one.State, one.Links.Clients).CompareTo((chosen.State, chosen.Links.Clients)) < 0;
+            var isBetter = chosen is null || (one.State, RankOf(one)).CompareTo((chosen.State, RankOf(chosen))) < 0;
             chosen = isBetter && one.State.TakesCommands() && isAllowed?.Invoke(one) is not false ? one : chosen;
         }
 
         return chosen;
+
+        static int RankOf(ProxiedInstance one) =>
+            Placement.RankOf(one.Links.Clients, one.Report is { TakesTrunks: true }, one.Lot);
     }
 
     /// <summary>Adds evidence about an instance, and judges all of them again.</summary>

@@ -19,6 +19,9 @@ public sealed class ProxiedInstance
 
     public InstanceLinks Links { get; }
 
+    /// <summary>For the <see cref="Placement"/>. .NET seeds the hashes of strings anew in each process.</summary>
+    public int Lot => field == 0 ? field = StringComparer.Ordinal.GetHashCode(Address.ToString()) : field;
+
     /// <summary>The lock of the <see cref="InstancePool"/> guards it.</summary>
     public InstanceHealth Health { get; } = new();
 
