@@ -51,7 +51,8 @@ internal sealed record ComparisonRun(string Repository, string Folder, string Re
     }
 
     /// <summary>The version of Redis or Valkey.</summary>
-    public string VersionOf(string server) => Has(server) ? Tool.Run(server, "--version").Split("v=")[1].Split(' ')[0] : "(absent)";
+    public string VersionOf(string server) =>
+        Has(server) ? Tool.Run(server, "--version").Split("v=")[1].Split(' ')[0] : "(absent)";
 
     public Document Begin(string title, RunSettings settings, string method)
     {

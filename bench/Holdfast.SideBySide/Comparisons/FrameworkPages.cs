@@ -81,8 +81,12 @@ internal static class FrameworkPages
     private static string Method(ComparisonRun run) =>
         $"""
             `bench/run pages`, with {run.Sessions.Count:N0} sessions of {run.Sessions.ValueBytes:N0} bytes. Holdfast has the embedded store and
-            its default settings. Its proxy reaches the instance as the guide for one machine sets it up. Redis {run.VersionOf("redis-server")} and
-            Valkey {run.VersionOf("valkey-server")} have `appendfsync always`, take no snapshots, and do not rewrite their logs. No server has a password.
+            its default settings. Its proxy reaches the instance as the guide for one machine sets it up. Redis {run.VersionOf(
+                "redis-server"
+            )} and
+            Valkey {run.VersionOf(
+                "valkey-server"
+            )} have `appendfsync always`, take no snapshots, and do not rewrite their logs. No server has a password.
 
             The clients of Holdfast.Load send the commands of a page one after the other, and check every reply. A whole page counts as one request.
             The sessions have the keys and the format of PHP, except for Spring's. On the *slower disk*, each `fsync` and `fdatasync` of each

@@ -55,7 +55,9 @@ internal sealed unsafe partial class SlowDisk(TimeSpan delay)
         };
         var program = stackalloc nint[] { 5, (nint)rules };
         var listener =
-            prctl(NoNewPrivileges, 1, 0, 0, 0) == 0 ? syscall(s_calls.Seccomp, SetFilter, WithListenerAndSpeculation, program) : -1;
+            prctl(NoNewPrivileges, 1, 0, 0, 0) == 0
+                ? syscall(s_calls.Seccomp, SetFilter, WithListenerAndSpeculation, program)
+                : -1;
         return listener >= 0
             ? (int)listener
             : throw new InvalidOperationException($"seccomp cannot slow the disk: {Marshal.GetLastPInvokeErrorMessage()}");

@@ -230,6 +230,9 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
 
     internal FreeSpace Room { get; }
 
+    /// <inheritdoc cref="Journal.HasUnsyncedWrites"/>
+    internal bool HasUnsyncedWrites => _directory.Journal.HasUnsyncedWrites;
+
     internal LogoutList Logouts => _directory.Logouts;
 
     /// <summary>True while a shortage of space is the only problem of writes, and still spares the existing keys.</summary>

@@ -22,5 +22,6 @@ public interface INetwork
     Task<Wire> ConnectAsync(InstanceAddress address, CancellationToken cancellationToken);
 
     /// <summary>As <see cref="ConnectAsync"/>, for an instance that takes trunks. The wire may then share its connection with others.</summary>
-    Task<Wire> ShareAsync(InstanceAddress address, CancellationToken cancellationToken) => ConnectAsync(address, cancellationToken);
+    Task<Wire> ShareAsync(InstanceAddress address, CancellationToken cancellationToken) =>
+        ConnectAsync(address, cancellationToken);
 }

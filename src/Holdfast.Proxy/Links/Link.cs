@@ -30,10 +30,7 @@ public sealed class Link(Wire wire, BufferBudget budget) : RespClient(wire.Strea
 
     /// <summary>Waits for the connection, and introduces the link to its instance.</summary>
     /// <exception cref="IOException">No instance answers there.</exception>
-    public static async Task<Link> OpenAsync(Task<Wire> connecting,
-        BufferBudget budget,
-        CancellationToken cancellationToken
-    )
+    public static async Task<Link> OpenAsync(Task<Wire> connecting, BufferBudget budget, CancellationToken cancellationToken)
     {
         Link link = new(await connecting, budget);
         try

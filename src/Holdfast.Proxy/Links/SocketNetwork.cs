@@ -61,7 +61,13 @@ public sealed class SocketNetwork : INetwork
 
     private async Task<ProxyTrunk> ConnectTrunkAsync(InstanceAddress address, CancellationToken cancellationToken)
     {
-        var (stream, socket) = await Dialer.ConnectAsync(address.EndPoint, TlsFor(address), KeepAliveSeconds, cancellationToken, _openTrunk);
+        var (stream, socket) = await Dialer.ConnectAsync(
+            address.EndPoint,
+            TlsFor(address),
+            KeepAliveSeconds,
+            cancellationToken,
+            _openTrunk
+        );
         try
         {
             await Greeting.AskForTrunkAsync(stream, cancellationToken);

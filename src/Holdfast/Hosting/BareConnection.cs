@@ -33,11 +33,12 @@ internal sealed class BareConnection : DefaultConnectionContext
     public bool HasWaitedForStart { get; init; }
 
     /// <summary>Opens the stream, with TLS if there is a certificate, and serves the client.</summary>
+    /// <param name="links">Null if the listener takes no trunks.</param>
     public static ConnectionDelegate OpenStream(
         Func<ClientConnection, Task> serve,
         ServerCertificate? certificate,
-        TrunkedLinks links,
-        TimeProvider time
+        TimeProvider time,
+        TrunkedLinks? links = null
     ) =>
         async connection =>
         {
@@ -46,11 +47,11 @@ internal sealed class BareConnection : DefaultConnectionContext
             await using var secure = certificate is null ? null : new SslStream(plain);
             if (secure is null || await TryHandshakeAsync(secure, certificate!, time))
             {
-                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain), time, async client =>
+                await ClientConnection.RunAsync(bare.WireOf((Stream?)secure ?? plain, links is not null), time, async client =>
                 {
                     bare.Features.Get<ConnectionLogin>()?.IsComplete = () => client.IsLoggedIn;
                     await serve(client);
-                    await (client.IsTrunk ? links.ServeAsync(client) : Task.CompletedTask);
+                    await (client.IsTrunk ? links!.ServeAsync(client) : Task.CompletedTask);
                 });
             }
         };
@@ -68,14 +69,14 @@ internal sealed class BareConnection : DefaultConnectionContext
         return base.DisposeAsync();
     }
 
-    private ClientWire WireOf(Stream stream)
+    private ClientWire WireOf(Stream stream, bool mayBecomeTrunk)
     {
         var stopping = Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         return new(stream, () => ClientSockets.HasClosed(Socket), Abort, stopping)
         {
             Socket = Socket,
             Certificate = (stream as SslStream)?.RemoteCertificate as X509Certificate2,
-            MayBecomeTrunk = true,
+            MayBecomeTrunk = mayBecomeTrunk,
             HasWaitedForStart = HasWaitedForStart,
             Remote = RemoteEndPoint,
             Local = LocalEndPoint,

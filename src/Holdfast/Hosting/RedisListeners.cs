@@ -129,7 +129,7 @@ internal sealed class RedisListeners
     {
         listen.Use(_limits.Count);
         TrunkedLinks links = new(serve, _limits, _time, listen.ApplicationServices.GetRequiredService<ILogger<TrunkedLinks>>());
-        listen.Run(BareConnection.OpenStream(serve, certificate, links, _time).Invoke);
+        listen.Run(BareConnection.OpenStream(serve, certificate, _time, links).Invoke);
     }
 
     /// <param name="Primary">The port that it names.</param>

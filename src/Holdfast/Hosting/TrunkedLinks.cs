@@ -51,10 +51,10 @@ internal sealed class TrunkedLinks(Func<ClientConnection, Task> serve, Connectio
         try
         {
             await limits.AdmitAndCount(_ => ClientConnection.RunAsync(wire, time, link =>
-            {
-                context.Features.Get<ConnectionLogin>()?.IsComplete = () => link.IsLoggedIn;
-                return serveLink(link);
-            }))(context);
+                {
+                    context.Features.Get<ConnectionLogin>()?.IsComplete = () => link.IsLoggedIn;
+                    return serveLink(link);
+                }))(context);
         }
         catch (Exception bug)
         {

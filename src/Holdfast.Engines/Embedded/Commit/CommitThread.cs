@@ -276,7 +276,11 @@ internal sealed class CommitThread(
             {
                 // A merge drops the files of a flush. If a power cut then undid the flush, it could uncover older entries below them.
                 journal.Append(batch.Records, (sync && batch.NeedsSync) || batch.HasFlush);
-                metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
+                if (batch.NeedsSync) // the times of locks would hide a slow disk
+                {
+                    metrics.Committed(DiskClock.GetElapsedTime(began), _decided.Count);
+                }
+
                 _wantsMerge |= batch.HasFlush; // only the merge frees the space
             }
         }

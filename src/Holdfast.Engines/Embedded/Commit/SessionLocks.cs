@@ -68,7 +68,8 @@ internal sealed class SessionLocks(long lostUntilMs, bool syncs)
     }
 
     /// <summary>Whether a commit needs no sync, not even that of a later horizon.</summary>
-    public bool AreCovered(ReadOnlySpan<Change> changes, long nowMs) => NeedsNoSync(changes, nowMs) && LastEndOf(changes) <= _horizonMs;
+    public bool AreCovered(ReadOnlySpan<Change> changes, long nowMs) =>
+        NeedsNoSync(changes, nowMs) && LastEndOf(changes) <= _horizonMs;
 
     /// <summary>Returns the put of a later horizon if the present one does not cover the new locks. That put must be synced.</summary>
     public Change? RenewHorizon(ReadOnlySpan<Change> changes, long nowMs)

@@ -43,10 +43,9 @@ internal sealed class QuickRenewals(ValueCache cache, KnownAbsences absences)
             return true;
         }
 
-        var stored =
-            change is { Kind: ChangeKind.Put, Terms.MayBeLate: true, Leeway: Leeway.InRenewals }
-                ? cache.ShardOf(change.Key).Find(change.Key, out _)
-                : null;
+        var stored = change is { Kind: ChangeKind.Put, Terms.MayBeLate: true, Leeway: Leeway.InRenewals }
+            ? cache.ShardOf(change.Key).Find(change.Key, out _)
+            : null;
         renewal = stored?.State.Renewal;
         return stored is not null
             && stored.State.IsLive(nowMs)

@@ -82,9 +82,9 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
             }
 
             await (
-                connection.IsTrunk ? default : handler.IsSubscribed && !connection.IsClosing
-                    ? new(handler.ListenAsync(connection.WhenInputAsync()))
-                    : connection.Backlog.WaitAsync()
+                connection.IsTrunk ? default
+                : handler.IsSubscribed && !connection.IsClosing ? new(handler.ListenAsync(connection.WhenInputAsync()))
+                : connection.Backlog.WaitAsync()
             );
         } while (!connection.IsClosing && !connection.Backlog.HasEnded && !connection.IsTrunk);
     }

@@ -30,7 +30,11 @@ public static class Dialer
                 IPEndPoint => new(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
                 _ => new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true },
             };
-            await (open is null ? socket.ConnectAsync(server, cancellationToken) : ConnectUnwatchedAsync(socket, server, cancellationToken));
+            await (
+                open is null
+                    ? socket.ConnectAsync(server, cancellationToken)
+                    : ConnectUnwatchedAsync(socket, server, cancellationToken)
+            );
             ClientSockets.KeepAlive(socket, keepAliveSeconds);
             var plain = open?.Invoke(socket) ?? new(socket, ownsSocket: true);
             if (tls is null)
@@ -61,6 +65,11 @@ public static class Dialer
     /// <summary>After an asynchronous connect, .NET's socket thread would wake up for each input, although another thread reads it.</summary>
     private static async ValueTask ConnectUnwatchedAsync(Socket socket, EndPoint server, CancellationToken cancellationToken) =>
         await Task
-            .Factory.StartNew(() => socket.Connect(server), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .Factory.StartNew(
+                () => socket.Connect(server),
+                cancellationToken,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            )
             .WaitAsync(cancellationToken);
 }

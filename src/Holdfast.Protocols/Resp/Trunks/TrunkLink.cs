@@ -1,6 +1,6 @@
 using System.Threading.Tasks.Sources;
-using Holdfast.Threading;
 using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Threading;
 
 namespace Holdfast.Protocols.Resp.Trunks;
 
@@ -65,7 +65,8 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        int count, credit;
+        int count,
+            credit;
         lock (_lock)
         {
             if (!IsReadable())
@@ -160,7 +161,8 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
     /// <param name="inline">False if the caller may hold a lock.</param>
     internal void ContinueRead(bool inline = true)
     {
-        int count, credit;
+        int count,
+            credit;
         lock (_lock)
         {
             if (_waiting is not { } buffer || !IsReadable())

@@ -1,6 +1,6 @@
-using Holdfast.Threading;
 using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Threading;
 
 namespace Holdfast.Protocols.Resp.Trunks;
 

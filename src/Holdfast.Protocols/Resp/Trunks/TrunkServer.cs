@@ -1,6 +1,6 @@
 using System.Buffers;
-using Holdfast.Threading;
 using Holdfast.Protocols.Resp.Connections;
+using Holdfast.Threading;
 
 namespace Holdfast.Protocols.Resp.Trunks;
 
