@@ -64,15 +64,32 @@ internal sealed class SessionSet
         }
     }
 
-    /// <summary>Sessions of Express with Passport, for one thread.</summary>
-    public static SessionSet OfUsers(int count)
+    /// <summary>Sessions of Express with Passport, for one thread. Each has about so many bytes.</summary>
+    public static SessionSet OfUsers(int count, int bytes = 1024)
     {
-        var cart = Enumerable.Range(1, 17).Select(item => $$"""{"sku":"{{Mix((ulong)item):x16}}","count":{{item}},"price":19.5}""");
+        var cart = Enumerable.Range(1, (bytes - 150) / 50).Select(item => $$"""{"sku":"{{Mix((ulong)item):x16}}","count":{{item}},"price":19.5}""");
         var session = Encoding.ASCII.GetBytes(
             """{"cookie":{"originalMaxAge":86400000,"expires":"2027-01-10T12:00:00.000Z","httpOnly":true,"path":"/"},"seen":"00000000","cart":["""
                 + $$$"""{{{string.Join(',', cart)}}}],"passport":{"user":{{{UserId(0)}}}}}"""
         );
         return new(count, session.Length, seed: 1) { _ofUser = session, ChangedAt = session.IndexOf("\"00000000\""u8) + 1 };
+    }
+
+    /// <summary>As <see cref="OfUsers"/>, for Django, which pickles a dictionary.</summary>
+    public static SessionSet OfDjango(int count, int bytes)
+    {
+        var cart = Enumerable.Range(1, (bytes - 50) / 30).Select(item => Text($"item{item:D6}") + Text($"{Mix((ulong)item):x16}"));
+        var session = Encoding.Latin1.GetBytes(
+            $"\u0080\u0004}}({Text("seen")}{Text("00000000")}{string.Concat(cart)}{Text("_auth_user_id")}{Text($"{UserId(0)}")}u."
+        );
+        return new(count, session.Length, seed: 1)
+        {
+            _ofUser = session,
+            Prefix = [.. ":1:django.contrib.sessions.cache"u8],
+            ChangedAt = session.IndexOf("00000000"u8),
+        };
+
+        static string Text(string text) => $"\u008c{(char)text.Length}{text}";
     }
 
     /// <summary>Sessions as phpredis stores them, for one thread.</summary>

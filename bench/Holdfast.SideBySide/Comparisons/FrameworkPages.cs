@@ -7,9 +7,6 @@ namespace Holdfast.SideBySide.Comparisons;
 /// <summary>Each kind of page on one machine, as its guide installs it: with few clients and with many, on a quick and a slower disk.</summary>
 internal static class FrameworkPages
 {
-    private const string Volatile = "Redis without a log";
-    private static readonly TimeSpan s_syncDelay = TimeSpan.FromMilliseconds(1);
-
     private static readonly (string Title, Operation Page)[] s_pages =
     [
         ("`GET`", Operation.GetHit),
@@ -23,43 +20,31 @@ internal static class FrameworkPages
     public static async Task RunAsync(ComparisonRun run)
     {
         var settings = run.Settings(rounds: 7, seconds: 0.4);
-        var quick = await MeasureAsync(run, settings, disk: null);
-        var slow = await MeasureAsync(run, settings, new(s_syncDelay));
+        var quick = await MeasureAsync(run, settings, isSlow: false);
+        var slow = await MeasureAsync(run, settings, isSlow: true);
         var document = run.Begin("Pages on one machine", settings, Method(run));
         document.Ratios(Starter.Redis, [.. quick, .. slow]);
-        document.Table(
-            $"Pages a second of {Starter.Redis}",
-            "load | median | least | greatest",
-            from load in quick.Concat(slow)
-            where load.Rounds.Names.Contains(Starter.Redis)
-            let rate = load.Rounds.Figures(Starter.Redis, sample => sample.Rate)
-            select $"{load.Title} | {rate.Median:N0} | {rate.Least:N0} | {rate.Greatest:N0}"
-        );
+        document.Rates(Starter.Redis, [.. quick, .. slow]);
         await run.SaveAsync("pages", document);
     }
 
-    private static async Task<List<Measured>> MeasureAsync(ComparisonRun run, RunSettings settings, SlowDisk? disk)
+    private static async Task<List<Measured>> MeasureAsync(ComparisonRun run, RunSettings settings, bool isSlow)
     {
         await using var starter = run.NewStarter();
-        starter.Disk = disk;
+        starter.HasSlowDisk = isSlow;
         List<Contestant> servers = [];
         List<Contestant> proxies = [];
         foreach (var build in run.Builds)
         {
             servers.Add(await starter.HoldfastAsync(build, Dialect.Redis));
-            var proxy = await starter.ProxyAsync(build with { Name = $"{build.Name} with its proxy" }, servers[^1]);
+            var proxy = await starter.ProxyAsync(build with { Name = $"{build.Name} with its proxy" }, [servers[^1]]);
             proxies.Add(proxy.With([servers[^1]]));
         }
 
-        servers.AddRange(
-            run.Has("redis-server")
-                ? [await starter.RedisAsync(Starter.Redis, "redis-server"), await starter.VolatileRedisAsync(Volatile)]
-                : []
-        );
-        servers.AddRange(run.Has("valkey-server") ? [await starter.RedisAsync("Valkey", "valkey-server")] : []);
+        servers.AddRange(await starter.PeersAsync(run.Has));
 
         List<Measured> loads = [];
-        foreach (var (number, (title, page)) in s_pages.Index().Skip(disk is null ? 0 : 1))
+        foreach (var (number, (title, page)) in s_pages.Index().Skip(isSlow ? 1 : 0))
         {
             var sessions = SessionSet.OfPhp(run.Sessions.Count, run.Sessions.ValueBytes, seed: (ulong)(number + 1) << 60);
             var (fill, batch) = page == Operation.HashPage ? (Operation.FillHashes, 1) : (Operation.Fill, 16);
@@ -67,7 +52,7 @@ internal static class FrameworkPages
             loads.AddRange(
                 from clients in (int[])[32, 4]
                 select ComparisonRun.Measure(
-                    $"{title}, {clients} clients{(disk is null ? "" : ", slower disk")}",
+                    $"{title}, {clients} clients{(isSlow ? ", slower disk" : "")}",
                     [.. proxies, .. servers],
                     settings,
                     Generator.Of(sessions, page, clients)
@@ -81,7 +66,7 @@ internal static class FrameworkPages
     private static string Method(ComparisonRun run) =>
         $"""
             `bench/run pages`, with {run.Sessions.Count:N0} sessions of {run.Sessions.ValueBytes:N0} bytes. Holdfast has the embedded store and
-            its default settings. Its proxy reaches the instance as the guide for one machine sets it up. Redis {run.VersionOf(
+            its default settings. Its proxy reaches the instance over loopback, as in the guide for one machine. Redis {run.VersionOf(
                 "redis-server"
             )} and
             Valkey {run.VersionOf(
@@ -90,7 +75,7 @@ internal static class FrameworkPages
 
             The clients of Holdfast.Load send the commands of a page one after the other, and check every reply. A whole page counts as one request.
             The sessions have the keys and the format of PHP, except for Spring's. On the *slower disk*, each `fsync` and `fdatasync` of each
-            server takes {s_syncDelay.TotalMilliseconds} ms more (`SlowDisk`).
+            server takes {SlowDisk.Delay.TotalMilliseconds} ms more (`SlowDisk`).
 
             | page | commands | as in |
             |---|---|---|

@@ -23,7 +23,7 @@ internal static class ProxyRounds
         List<Contestant> all = [];
         foreach (var build in run.Builds)
         {
-            all.Add(await starter.ProxyAsync(build, instance));
+            all.Add(await starter.ProxyAsync(build, [instance]));
         }
 
         if (run.Has(Starter.Haproxy))

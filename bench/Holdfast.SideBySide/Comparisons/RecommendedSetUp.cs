@@ -11,31 +11,38 @@ internal static class RecommendedSetUp
 
     public static async Task RunAsync(ComparisonRun run)
     {
-        var settings = run.Settings(rounds: 3, seconds: 2);
+        var settings = run.Settings(rounds: 5, seconds: 0.7);
+        var (quick, commits, version) = await MeasureAsync(run, settings, isSlow: false);
+        var (slow, _, _) = await MeasureAsync(run, settings, isSlow: true);
+        var document = run.Begin("The recommended set-up", settings, Method(run, version));
+        document.Ratios(Starter.Redis, [.. quick, .. slow]);
+        document.Rates(Starter.Redis, [.. quick, .. slow]);
+        document.Paragraph(commits!);
+        await run.SaveAsync("recommended", document);
+    }
+
+    private static async Task<(List<Measured> Loads, string? Commits, string Version)> MeasureAsync(
+        ComparisonRun run,
+        RunSettings settings,
+        bool isSlow
+    )
+    {
         await using var folders = run.NewStarter("postgres");
-        using PostgresServer primary = new(folders.DataOf("primary"));
-        using PostgresServer standby = new(folders.DataOf("standby"), primary);
+        var tls = LoopbackCertificate.Create(folders.DataOf("tls"), owner: "postgres");
+        var ssl = $"-c ssl=on -c ssl_cert_file={tls.Path} -c ssl_key_file={tls.KeyPath}";
+        using var primary = SlowDisk.StartIf(isSlow, () => new PostgresServer(folders.DataOf("primary"), moreOptions: ssl));
+        using var standby = SlowDisk.StartIf(isSlow, () => new PostgresServer(folders.DataOf("standby"), primary, ssl));
         await using var starter = run.NewStarter();
+        starter.HasSlowDisk = isSlow;
         List<Contestant> all = [];
-        foreach (var (number, build) in run.Builds.Index())
+        foreach (var build in run.Builds)
         {
-            primary.Ask($"CREATE DATABASE build{number}");
-            var url = $"postgres://bench@127.0.0.1:{primary.Port},127.0.0.1:{standby.Port}/build{number}";
-            var slack = build.IsOlderThanSlack ? "" : "sessions.renewal_slack: 2m\npostgres.standby_reads: true";
-            Contestant[] instances =
-            [
-                await starter.HoldfastAsync(build with { Name = $"{build.Name} 1" }, Dialect.Redis, url, slack),
-                await starter.HoldfastAsync(build with { Name = $"{build.Name} 2" }, Dialect.Redis, url, slack),
-            ];
-            all.Add((await starter.ProxyAsync(build, instances)).With(instances));
+            all.Add(await StartAsync(build with { Name = $"{build.Name} with slack" }, "sessions.renewal_slack: 2m"));
+            all.Add(await StartAsync(build, moreSettings: ""));
         }
 
-        if (run.Has("redis-server"))
-        {
-            all.Add(await starter.RedisAsync(Starter.Redis, "redis-server"));
-            all.AddRange(run.Has(Starter.Haproxy) ? [await starter.ReplicatedRedisAsync()] : []);
-        }
-
+        all.AddRange(await starter.PeersAsync(run.Has));
+        all.AddRange(run.Has("redis-server") && run.Has(Starter.Haproxy) ? [await starter.ReplicatedRedisAsync()] : []);
         primary.Ask(
             "CREATE TABLE plain (id integer PRIMARY KEY, value bytea, expiry timestamptz); CREATE INDEX ON plain (expiry)"
         );
@@ -46,25 +53,32 @@ internal static class RecommendedSetUp
         var seed = 0UL;
         List<Measured> loads =
         [
-            Measure("Express: `GET`, `EXPIRE`", Operation.RenewalPage),
-            Measure("The same, one client", Operation.RenewalPage, clients: 1),
-            Measure("Laravel: `GET`, `SETEX` of the same bytes", Operation.WritePage),
-            Measure("Spring: `HGETALL`, `HMSET`, `PEXPIREAT`", Operation.HashPage),
+            .. Measure("read and renew", Operation.RenewalPage),
+            .. Measure("read, and save a change", Operation.ChangePage),
+            .. Measure("Spring", Operation.HashPage),
         ];
-        if (primary.Ask("SELECT sync_state FROM pg_stat_replication") != "sync")
+
+        return primary.Ask("SELECT sync_state FROM pg_stat_replication") == "sync"
+            ? (loads, isSlow ? null : await CountCommitsAsync(all[0], primary), primary.Ask("SHOW server_version"))
+            : throw new InvalidOperationException("The standby was not synchronous.");
+
+        async Task<Contestant> StartAsync(Build build, string moreSettings)
         {
-            throw new InvalidOperationException("The standby was not synchronous.");
+            primary.Ask($"CREATE DATABASE build{all.Count}");
+            var url =
+                $"postgres://bench@127.0.0.1:{primary.Port},127.0.0.1:{standby.Port}/build{all.Count}?sslmode=verify-full&sslrootcert={tls.Path}";
+            var own = $"postgres.standby_reads: true\ntls: {{cert: '{tls.Path}', key: '{tls.KeyPath}'}}\n{moreSettings}";
+            Contestant[] instances =
+            [
+                await starter.HoldfastAsync(build with { Name = $"{build.Name} 1" }, Dialect.Redis, url, own, hasTls: true),
+                await starter.HoldfastAsync(build with { Name = $"{build.Name} 2" }, Dialect.Redis, url, own, hasTls: true),
+            ];
+            return (await starter.ProxyAsync(build, instances, $"proxy.tls.ca: '{tls.Path}'")).With(instances);
         }
 
-        var document = run.Begin("The recommended set-up", settings, Method(run, primary.Ask("SHOW server_version")));
-        document.Ratios(Starter.Redis, loads);
-        loads.ForEach(load => document.Figures(load.Title, load.Rounds));
-        document.Paragraph(await CountCommitsAsync(all[0], primary));
-        await run.SaveAsync("recommended", document);
-
-        Measured Measure(string title, Operation page, int clients = 32)
+        List<Measured> Measure(string title, Operation page)
         {
-            SessionSet sessions = new(run.Sessions.Count, run.Sessions.ValueBytes, seed: ++seed << 60);
+            var sessions = SessionSet.OfPhp(run.Sessions.Count, run.Sessions.ValueBytes, seed: ++seed << 60);
             var isHash = page == Operation.HashPage;
             foreach (var contestant in all.Concat(all))
             {
@@ -75,11 +89,19 @@ internal static class RecommendedSetUp
             var script =
                 $"\\set id random(1, {sessions.Count})\nSELECT value FROM plain WHERE id = :id ;\n"
                 + $"UPDATE plain SET expiry = now() + interval '1 day'{value} WHERE id = :id;\n";
-            return ComparisonRun.Measure(title, [.. all, table], settings, (contestant, length, round) =>
-                contestant == table
-                    ? primary.Bench(script, length, clients)
-                    : Generator.Of(sessions, page, clients)(contestant, length, round)
-            );
+            return
+            [
+                .. from clients in (int[])[32, 4]
+                select ComparisonRun.Measure(
+                    $"{title}, {clients} clients{(isSlow ? ", slower disk" : "")}",
+                    [.. all, table],
+                    settings,
+                    (contestant, length, round) =>
+                        contestant == table
+                            ? primary.Bench(script, length, clients)
+                            : Generator.Of(sessions, page, clients)(contestant, length, round)
+                ),
+            ];
         }
     }
 
@@ -112,14 +134,13 @@ internal static class RecommendedSetUp
 
     private static string Method(ComparisonRun run, string version) =>
         $"""
-            `bench/run recommended`, with {run.Sessions.Count:N0} sessions of 1 KiB. Each build has a proxy, two instances, and its own database
-            in PostgreSQL {version}, with default settings and a synchronous standby. Redis is one process with `appendfsync always`.
+            `bench/run recommended`, with {run.Sessions.Count:N0} sessions of {run.Sessions.ValueBytes:N0} bytes. Holdfast has a proxy and two instances, with standby
+            reads, and with TLS to the instances and to PostgreSQL {version}, as on the three machines. PostgreSQL has its default settings, and only the one
+            synchronous standby for which a commit waits. Holdfast's processor time is that of the proxy and both instances, without PostgreSQL.
+            *With slack*, the instances also have `sessions.renewal_slack: 2m`.
 
-            32 clients of Holdfast.Load send the commands of a framework's page one after the other, and check every reply. A whole
-            page counts as one request. Holdfast's processor time is that of the proxy and both instances, without PostgreSQL.
-
-            Builds from 0.6.0 on have `sessions.renewal_slack: 2m` and standby reads, and one that is no release names Spring. Each load has new sessions, which were renewed
-            once before it. *{Starter.ReplicatedRedis}* has a replica, stands behind haproxy, and ends each page with `WAIT 1`. *A plain table*
-            is in the same PostgreSQL, has an index on the expiry, and gets a `SELECT` and an `UPDATE` from `pgbench`.
+            The pages, the slower disk, Redis and Valkey are those of [Pages on one machine](pages.md). Each load has new sessions, which were renewed once
+            before it. *{Starter.ReplicatedRedis}* has a replica, stands behind haproxy, and ends each page with `WAIT 1`. *A plain table* is in the same PostgreSQL,
+            has an index on the expiry, and gets a `SELECT` and an `UPDATE` from `pgbench`.
             """;
 }

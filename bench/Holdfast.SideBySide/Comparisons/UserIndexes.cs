@@ -10,14 +10,16 @@ internal static class UserIndexes
 {
     private const string Method = """
         `bench/run users`, on the embedded store, with each write on the disk before its answer. The sessions are those of Express with
-        Passport: 1 KiB of JSON, with a shopping cart before the user's id. Each user has three.
+        Passport: JSON, with a shopping cart before the user's id. Those of Django are pickled. Each user has three sessions.
 
-        - The pages have 32 clients, and use 10,000 sessions. *Off* is the same program with `sessions.user_index: false`.
+        - The pages have 32 clients, and use 3,000 sessions. *Off* is the same program with `sessions.user_index: false`.
         - A *login* is the `SET` of a new session, from one client.
-        - `SESSIONS LIST` and `SESSIONS END` come from one client, for users all over the store. Each reply must have three sessions.
+        - `SESSIONS LIST` and `SESSIONS END` come from one client, for users all over a store with sessions of 1 KiB. Each reply must have three sessions.
         """;
 
     private const string Off = "off";
+    private const string WithHttp = "http.enabled: true";
+    private const int Sessions = 3000;
     private const string Small = "100,000";
     private const int EndsPerRound = 800;
 
@@ -26,35 +28,48 @@ internal static class UserIndexes
 
     public static async Task RunAsync(ComparisonRun run)
     {
-        var (settings, build) = (run.Settings(rounds: 21, seconds: 0.5), run.Builds[0]);
+        var (settings, build) = (run.Settings(rounds: 9, seconds: 0.4), run.Builds[0]);
         var document = run.Begin("The index of users", settings, Method);
-        document.Ratios(Off, await MeasurePagesAsync(run, settings, build));
+        document.Ratios(Off, [.. await MeasurePagesAsync(run, settings, bytes: 200), .. await MeasurePagesAsync(run, settings, bytes: 20_000)]);
         var commands = await MeasureCommandsAsync(run, settings, build);
         document.Ratios(Small, commands);
         commands.ForEach(load => document.Figures(load.Title, load.Rounds));
         await run.SaveAsync("users", document);
     }
 
-    private static async Task<List<Measured>> MeasurePagesAsync(ComparisonRun run, RunSettings settings, Build build)
+    /// <summary>Each size gets new stores, so that all have the same number of sessions.</summary>
+    private static async Task<List<Measured>> MeasurePagesAsync(ComparisonRun run, RunSettings settings, int bytes)
     {
         await using var starter = run.NewStarter();
-        List<Contestant> both =
-        [
-            await starter.HoldfastAsync(build with { Name = "on" }, Dialect.Redis),
-            await starter.HoldfastAsync(build with { Name = Off }, Dialect.Redis, moreSettings: "sessions.user_index: false"),
-        ];
-        var sessions = SessionSet.OfUsers(10_000);
-        both.ForEach(contestant => Generator.Fill(contestant, sessions, batch: 16));
-        var logins = sessions.Count;
+        List<Contestant> all = [];
+        foreach (var build in run.Builds)
+        {
+            all.Add(await starter.HoldfastAsync(build, Dialect.Redis, moreSettings: WithHttp));
+        }
+
+        all.Add(await starter.HoldfastAsync(run.Builds[0] with { Name = Off }, Dialect.Redis, moreSettings: $"{WithHttp}
+sessions.user_index: false"));
+        var overHttp = all.ConvertAll(contestant => contestant.OverHttp());
+        var (express, django) = (SessionSet.OfUsers(Sessions, bytes), SessionSet.OfDjango(Sessions, bytes));
+        all.ForEach(contestant => Generator.Fill(contestant, express, batch: 4));
+        all.ForEach(contestant => Generator.Fill(contestant, django, batch: 4));
+        overHttp.ForEach(contestant => Generator.Fill(contestant, express));
+        var logins = Sessions;
         return
         [
-            ComparisonRun.Measure("A page that only reads", both, settings, Generator.Of(sessions, Operation.GetHit)),
-            ComparisonRun.Measure("A page that renews", both, settings, Generator.Of(sessions, Operation.RenewalPage)),
-            ComparisonRun.Measure("A page that saves a change", both, settings, Generator.Of(sessions, Operation.ChangePage)),
-            ComparisonRun.Measure("A login", both, settings, (contestant, length, _) =>
-                OneClient.Run(contestant, length, () => [sessions.SaveOf(logins++)], (client, command) => client.Ask(command))
+            Measure("`GET`", all, Generator.Of(express, Operation.GetHit)),
+            Measure("read and renew", all, Generator.Of(express, Operation.RenewalPage)),
+            Measure("`GET` over HTTP", overHttp, Generator.Of(express, Operation.GetHit)),
+            Measure("`POST` over HTTP", overHttp, Generator.Of(express, Operation.Post)),
+            Measure("read, and save a change", all, Generator.Of(express, Operation.ChangePage)),
+            Measure("the same with Django", all, Generator.Of(django, Operation.ChangePage)),
+            Measure("a login", all, (contestant, length, _) =>
+                OneClient.Run(contestant, length, () => [express.SaveOf(logins++)], (client, command) => client.Ask(command))
             ),
         ];
+
+        Measured Measure(string title, List<Contestant> contestants, Workload workload) =>
+            ComparisonRun.Measure($"{title}, {bytes:N0} bytes", contestants, settings, workload);
     }
 
     private static async Task<List<Measured>> MeasureCommandsAsync(ComparisonRun run, RunSettings settings, Build build)

@@ -6,8 +6,6 @@ internal sealed record Build(string Name, string Program)
     /// <summary>A release has its version as its name.</summary>
     public bool IsRelease => Version.TryParse(Name.Split(' ')[0], out _);
 
-    public bool IsOlderThanSlack => Version.TryParse(Name, out var version) && version < new Version(0, 6, 0);
-
     /// <summary>From <c>NAME=PATH</c>, or from a path alone.</summary>
     public static Build Parse(string text)
     {

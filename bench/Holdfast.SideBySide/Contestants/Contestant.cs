@@ -11,6 +11,9 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
 
     public int Port { get; } = port;
 
+    /// <summary>0 unless it is an instance of Holdfast.</summary>
+    public int HttpPort { get; set; }
+
     /// <summary>Processor time so far, of all processes.</summary>
     public TimeSpan ProcessorTime => processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.ProcessorTime);
 
@@ -26,6 +29,8 @@ internal sealed class Contestant(string name, Dialect dialect, int port, IReadOn
     /// <summary>Returns a contestant on the same port that also counts the other servers' processor time.</summary>
     public Contestant With(IEnumerable<Contestant> others) =>
         new(Name, Dialect, Port, [.. processes, .. others.SelectMany(other => other.Processes)]);
+
+    public Contestant OverHttp() => new(Name, Dialect.Kask, HttpPort, processes);
 
     /// <summary>Waits until the server uses no processor when nobody asks. Returns how long that took; null if it took too long.</summary>
     public TimeSpan? Rest(TimeSpan patience)

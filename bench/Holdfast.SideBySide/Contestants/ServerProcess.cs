@@ -28,11 +28,7 @@ internal sealed class ServerProcess : IAsyncDisposable
             CopyAsync(process.StandardOutput.BaseStream, logPath), CopyAsync(process.StandardError.BaseStream, logPath + ".err"));
     }
 
-    public static ServerProcess Start(string program, string logPath, params IEnumerable<string> arguments) =>
-        Start(disk: null, program, logPath, arguments);
-
-    /// <param name="disk">Null for the disk as it is.</param>
-    public static ServerProcess Start(SlowDisk? disk, string program, string logPath, IEnumerable<string> arguments)
+    public static ServerProcess Start(string program, string logPath, params IEnumerable<string> arguments)
     {
         var info = new ProcessStartInfo(program, arguments)
         {
@@ -40,9 +36,8 @@ internal sealed class ServerProcess : IAsyncDisposable
             RedirectStandardError = true,
             WorkingDirectory = Path.GetDirectoryName(logPath),
         };
-        return new ServerProcess(disk?.Start(Begin) ?? Begin(), logPath);
-
-        Process Begin() => Process.Start(info) ?? throw new InvalidOperationException($"{program} did not start");
+        var process = Process.Start(info) ?? throw new InvalidOperationException($"{program} did not start");
+        return new ServerProcess(process, logPath);
     }
 
     /// <summary>User and system time so far, of the process and of the children it has waited for.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Holdfast.SideBySide.Contestants;
@@ -8,7 +7,7 @@ namespace Holdfast.SideBySide.Contestants;
 /// A child inherits the seccomp filter of the thread that starts it. That filter makes each sync wait for this process, which lets it
 /// go on after the delay. So the servers are the usual programs, and all their other calls run at full speed.
 /// </remarks>
-internal sealed unsafe partial class SlowDisk(TimeSpan delay)
+internal static unsafe partial class SlowDisk
 {
     /// <summary>So many syncs of one program can wait at the same time.</summary>
     private const int Delayers = 4;
@@ -22,8 +21,14 @@ internal sealed unsafe partial class SlowDisk(TimeSpan delay)
     private static readonly (int Seccomp, uint Fsync, uint Fdatasync) s_calls =
         RuntimeInformation.ProcessArchitecture == Architecture.X64 ? (317, 74u, 75u) : (277, 82u, 83u);
 
+    public static TimeSpan Delay => TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Calls a function that starts programs, and returns its result.</summary>
+    /// <param name="isSlow">False for the disk as it is.</param>
     /// <exception cref="InvalidOperationException">The kernel refuses the filter.</exception>
-    public Process Start(Func<Process> start) =>
+    public static T StartIf<T>(bool isSlow, Func<T> start) => isSlow ? StartFiltered(start) : start();
+
+    private static T StartFiltered<T>(Func<T> start) =>
         Task
             .Factory.StartNew(
                 () =>
@@ -63,7 +68,7 @@ internal sealed unsafe partial class SlowDisk(TimeSpan delay)
             : throw new InvalidOperationException($"seccomp cannot slow the disk: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    private void DelaySyncs(int listener)
+    private static void DelaySyncs(int listener)
     {
         var call = stackalloc ulong[10];
         var answer = stackalloc ulong[3];
@@ -73,7 +78,7 @@ internal sealed unsafe partial class SlowDisk(TimeSpan delay)
             new Span<ulong>(call, 10).Clear();
             if (ioctl(listener, Receive, call) == 0)
             {
-                _ = usleep((uint)delay.TotalMicroseconds);
+                _ = usleep((uint)Delay.TotalMicroseconds);
                 (answer[0], answer[1], answer[2]) = (call[0], 0, 1UL << 32); // the id, and the flag that lets the call go on
                 _ = ioctl(listener, Answer, answer);
             }

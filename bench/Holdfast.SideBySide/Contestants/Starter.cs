@@ -17,8 +17,8 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
 
     private readonly List<ServerProcess> _processes = [];
 
-    /// <summary>Null for the disk as it is.</summary>
-    public SlowDisk? Disk { get; set; }
+    /// <summary>Whether the servers that start from now on get the <see cref="SlowDisk"/>.</summary>
+    public bool HasSlowDisk { get; set; }
 
     /// <summary>A contestant that starts again under the same name finds its data here.</summary>
     public string DataOf(string name) => Directory.CreateDirectory(Path.Combine(folder, name)).FullName;
@@ -27,7 +27,8 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         Build build,
         Dialect dialect,
         string? postgresUrl = null,
-        string moreSettings = ""
+        string moreSettings = "",
+        bool hasTls = false
     )
     {
         var storage = postgresUrl is null
@@ -51,7 +52,9 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         var process = Start(build.Name, build.Program, "serve", "--config", configuration);
         if (dialect == Dialect.Redis)
         {
-            return await AnsweringAsync(build.Name, process, redisPort);
+            var instance = await AnsweringAsync(build.Name, process, redisPort, waitsForGet: !hasTls);
+            instance.HttpPort = httpPort;
+            return instance;
         }
 
         await process.WaitUntilReadyAsync(httpPort);
@@ -72,21 +75,26 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         return AnsweringAsync(name, Start(name, "redis-server", "--bind", "127.0.0.1", "--port", $"{port}", "--save", ""), port);
     }
 
-    public Task<Contestant> ProxyAsync(Build build, params Contestant[] instances) =>
-        ProxyAsync(build, string.Join(',', instances.Select(one => $"127.0.0.1:{one.Port}")));
-
-    /// <param name="to">The value of <c>proxy.to</c>.</param>
-    public async Task<Contestant> ProxyAsync(Build build, string to)
+    public async Task<Contestant> ProxyAsync(Build build, Contestant[] instances, string moreSettings = "")
     {
         var port = ServerProcess.FreePort();
         var configuration = Path.Combine(DataOf(build.Name), "proxy.yaml");
-        await File.WriteAllTextAsync(configuration, "admin.listen_port: 0\n");
-        string[] options = ["--redis", $"{port}", "--to", to];
+        await File.WriteAllTextAsync(configuration, $"admin.listen_port: 0\n{moreSettings}\n");
+        string[] options = ["--redis", $"{port}", "--to", string.Join(',', instances.Select(one => $"127.0.0.1:{one.Port}"))];
         return await AnsweringAsync(
             build.Name,
             Start(build.Name, build.Program, ["proxy", "--config", configuration, .. options]),
             port
         );
+    }
+
+    /// <summary>Redis with each write on the disk, Redis without a log, and Valkey, as far as they are installed.</summary>
+    public async Task<List<Contestant>> PeersAsync(Predicate<string> isInstalled)
+    {
+        List<Contestant> peers = isInstalled("redis-server")
+            ? [await RedisAsync(Redis, "redis-server"), await VolatileRedisAsync("Redis without a log")]
+            : [];
+        return isInstalled("valkey-server") ? [.. peers, await RedisAsync("Valkey", "valkey-server")] : peers;
     }
 
     public async Task<Contestant> HaproxyAsync(Contestant instance)
@@ -171,10 +179,10 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
         Directory.Delete(folder, recursive: true);
     }
 
-    private static async Task<Contestant> AnsweringAsync(string name, ServerProcess process, int port)
+    private static async Task<Contestant> AnsweringAsync(string name, ServerProcess process, int port, bool waitsForGet = true)
     {
         await process.WaitUntilListeningAsync(port);
-        await Answering.UntilGetAsync(port, s_loadPatience);
+        await (waitsForGet ? Answering.UntilGetAsync(port, s_loadPatience) : Task.CompletedTask);
         return new Contestant(name, Dialect.Redis, port, [process]);
     }
 
@@ -190,7 +198,9 @@ internal sealed class Starter(string repository, string folder) : IAsyncDisposab
 
     private ServerProcess Start(string name, string program, params IEnumerable<string> arguments)
     {
-        var process = ServerProcess.Start(Disk, program, Path.Combine(DataOf(name), $"{_processes.Count}.log"), arguments);
+        var process = SlowDisk.StartIf(HasSlowDisk, () =>
+            ServerProcess.Start(program, Path.Combine(DataOf(name), $"{_processes.Count}.log"), arguments)
+        );
         _processes.Add(process);
         return process;
     }

@@ -58,6 +58,15 @@ internal sealed class Document
             : "–";
     }
 
+    /// <summary>One row a load: the yardstick's own rate.</summary>
+    public void Rates(string yardstick, IReadOnlyList<Measured> loads) => Table(
+        $"Requests a second of {yardstick}",
+        "load | median | least | greatest",
+        from load in loads
+        where load.Rounds.Names.Contains(yardstick)
+        let rate = load.Rounds.Figures(yardstick, sample => sample.Rate)
+        select $"{load.Title} | {rate.Median:N0} | {rate.Least:N0} | {rate.Greatest:N0}");
+
     /// <summary>The ratio of two median rates, or a dash if the yardstick did not take part.</summary>
     public static string Share(PairedRounds rounds, string name, string yardstick) => rounds.Names.Contains(yardstick)
         ? $"{rounds.Figures(name, sample => sample.Rate).Median / rounds.Figures(yardstick, sample => sample.Rate).Median:F2}"
