@@ -186,6 +186,8 @@ internal sealed partial class LinuxPlatform : UnixPlatform
         }
     }
 
+    public override bool CanCountNames => true;
+
     public override int? CountNames(SafeFileHandle file)
     {
         const uint Links = 0x4; // STATX_NLINK

@@ -114,6 +114,8 @@ public abstract class Platform
     /// <summary>The space that a file takes on the disk, which is less than its length if it has holes. Null if that is unknown.</summary>
     public virtual long? ReadAllocatedBytes(string path) => null;
 
+    public virtual bool CanCountNames => false;
+
     /// <summary>The number of names that an open file has, which is 0 once it is deleted. Null if the system does not tell.</summary>
     public virtual int? CountNames(SafeFileHandle file) => null;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Engines.Embedded.Commit;
+using Holdfast.Engines.Embedded.Renewals;
 using Holdfast.Storage;
 
-namespace Holdfast.Engines.Embedded.Renewals;
+namespace Holdfast.Engines.Embedded.Commit;
 
 /// <summary>Applies a commit on its caller's thread, if it only renews keys and their stored expiries are late enough. Thread-safe.</summary>
 /// <remarks>

@@ -35,7 +35,7 @@ internal sealed class SpentTables(string folder, Func<long> spareBytes) : IDispo
 
     public void Start()
     {
-        if (OperatingSystem.IsLinux())
+        if (Platform.Current.CanCountNames)
         {
             _thread = new Thread(Run) { IsBackground = true, Name = "holdfast spent" };
             _thread.Start();

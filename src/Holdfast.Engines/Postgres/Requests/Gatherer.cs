@@ -13,7 +13,7 @@ namespace Holdfast.Engines.Postgres.Requests;
 /// <para>
 /// Other trials had pages with EXPIRE from 32 clients, in the set-up of bench/results/recommended.md on two cores. They took
 /// turns for three to seven rounds, with tiered compilation off. Letting reads and commits take turns gained 21 %, but each read
-/// would wait for the standby. A proxy that uses one instance at a time gained 30 %, but further instances would add no capacity.
+/// would wait for the standby.
 /// SCHED_BATCH with own socket threads gained 23 %, but on a busy web server each command would wait for a time slice. One
 /// statement for all renewals of a batch gained 13 % at most.
 /// </para>

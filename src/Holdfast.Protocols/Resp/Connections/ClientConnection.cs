@@ -58,7 +58,7 @@ public sealed class ClientConnection : IDisposable
     /// <summary>Null while the server starts.</summary>
     public ICommandHandler? Handler { get; private set; }
 
-    /// <summary>Whether its client has sent <c>PROXY TRUNK</c>. After the reply, a <see cref="Trunks.TrunkServer"/> takes the input.</summary>
+    /// <summary>Whether its client has sent <c>PROXY TRUNK</c>. After the reply, a <c>TrunkServer</c> takes the input.</summary>
     public bool IsTrunk { get; set; }
 
     /// <summary>For a trunk: whether one of its links has logged in. A proxy has no password of its own.</summary>

@@ -17,8 +17,11 @@ public sealed record ClientWire(Stream Stream, Func<bool> HasClosed, Action Abor
     /// <summary>The client's; null if it has shown none.</summary>
     public X509Certificate2? Certificate { get; init; }
 
-    /// <summary>Whether the listener can serve this connection as a <see cref="Trunks.Trunk"/>.</summary>
+    /// <summary>Whether the listener can serve this connection as a proxy's trunk.</summary>
     public bool MayBecomeTrunk { get; init; }
+
+    /// <summary>True if the stream itself keeps its bytes until the end of the socket thread's round, as a link on a trunk does.</summary>
+    public bool SendsInRounds { get; init; }
 
     public PauseWatch? Pauses { get; init; } = PauseWatch.OfProcess;
 

@@ -1,7 +1,6 @@
 using Holdfast.Limiting;
 using Holdfast.Protocols.Resp.Commands;
 using Holdfast.Protocols.Resp.Protocol;
-using Holdfast.Protocols.Resp.Trunks;
 using Holdfast.Storage;
 using Holdfast.Threading;
 
@@ -35,7 +34,7 @@ internal sealed class CommandLoop(ClientConnection connection, ICommandHandler h
         do
         {
             connection.Idle?.Stop();
-            var socketRound = connection.Wire.Stream is TrunkLink ? null : SocketRound.Current; // a trunk sends in rounds itself
+            var socketRound = connection.Wire.SendsInRounds ? null : SocketRound.Current;
             _reader.MaxArgumentBytes = handler.MaxArgumentBytes;
             _input.BeginRound();
             await handler.BeginRoundAsync();

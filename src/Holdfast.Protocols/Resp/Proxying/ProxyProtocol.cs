@@ -7,7 +7,7 @@ namespace Holdfast.Protocols.Resp.Proxying;
 /// <summary>This folder: what a proxy and an instance send each other. docs/internals/design/failover.md describes the exchange.</summary>
 /// <remarks>
 /// <para><c>HELLO PROXY name</c> opens the link, and names its fence.</para>
-/// <para><c>PROXY TRUNK</c>, in its place, turns the connection into a <see cref="Trunks.Trunk"/>, which carries many links.</para>
+/// <para><c>PROXY TRUNK</c>, in its place, turns the connection into a <c>Trunk</c>, which carries many links.</para>
 /// <para><c>PROXY PROBE</c> returns an <c>InstanceReport</c>. A proxy sends it ten times a second.</para>
 /// <para><c>PROXY RESET</c> prepares the link for another client.</para>
 /// <para><c>PROXY CLIENT [address]</c> names the client's IP address.</para>

@@ -79,6 +79,7 @@ public sealed class TrunkServer
             await _serve(
                 new(link, () => link.IsClosedByPeer || wire.HasClosed(), link.Dispose, wire.Stopping)
                 {
+                    SendsInRounds = true,
                     Certificate = wire.Certificate,
                     Pauses = wire.Pauses,
                     Remote = wire.Remote,
