@@ -72,7 +72,7 @@ internal static class OpenTransaction
         using PostgresServer server = new(starter.DataOf("postgres"), moreOptions: ServerOptions);
         var one = await starter.HoldfastAsync(build with { Name = "one" }, Dialect.Redis, server.Url, settings);
         var other = await starter.HoldfastAsync(build with { Name = "other" }, Dialect.Redis, server.Url, settings);
-        using BlockingRedis client = new((await starter.ProxyAsync(build with { Name = "proxy" }, one, other)).Port);
+        using BlockingRedis client = new((await starter.ProxyAsync(build with { Name = "proxy" }, [one, other])).Port);
         using BlockingRedis subscriber = new(other.Port);
         if (hasHotKeys)
         {

@@ -30,7 +30,10 @@ internal static class UserIndexes
     {
         var (settings, build) = (run.Settings(rounds: 9, seconds: 0.4), run.Builds[0]);
         var document = run.Begin("The index of users", settings, Method);
-        document.Ratios(Off, [.. await MeasurePagesAsync(run, settings, bytes: 200), .. await MeasurePagesAsync(run, settings, bytes: 20_000)]);
+        document.Ratios(
+            Off,
+            [.. await MeasurePagesAsync(run, settings, bytes: 200), .. await MeasurePagesAsync(run, settings, bytes: 20_000)]
+        );
         var commands = await MeasureCommandsAsync(run, settings, build);
         document.Ratios(Small, commands);
         commands.ForEach(load => document.Figures(load.Title, load.Rounds));
@@ -47,8 +50,16 @@ internal static class UserIndexes
             all.Add(await starter.HoldfastAsync(build, Dialect.Redis, moreSettings: WithHttp));
         }
 
-        all.Add(await starter.HoldfastAsync(run.Builds[0] with { Name = Off }, Dialect.Redis, moreSettings: $"{WithHttp}
-sessions.user_index: false"));
+        all.Add(
+            await starter.HoldfastAsync(
+                run.Builds[0] with
+                {
+                    Name = Off,
+                },
+                Dialect.Redis,
+                moreSettings: $"{WithHttp}\nsessions.user_index: false"
+            )
+        );
         var overHttp = all.ConvertAll(contestant => contestant.OverHttp());
         var (express, django) = (SessionSet.OfUsers(Sessions, bytes), SessionSet.OfDjango(Sessions, bytes));
         all.ForEach(contestant => Generator.Fill(contestant, express, batch: 4));
