@@ -14,17 +14,23 @@ var seconds = new Option<double>("--seconds") { Description = "How long.", Defau
 var keys = new Option<int>("--keys") { Description = "Number of sessions.", DefaultValueFactory = _ => 10_000 };
 var valueBytes = new Option<int>("--value-bytes") { Description = "Length of a value.", DefaultValueFactory = _ => 1024 };
 var seed = new Option<ulong>("--seed") { Description = "Of the sessions and their order.", DefaultValueFactory = _ => 1 };
-var php = new Option<bool>("--php") { Description = "Sessions of PHP instead of random bytes, for the dialect Redis." };
+var framework = new Option<string>("--framework") { Description = "Its sessions take the place of random bytes." };
+framework.AcceptOnlyFromAmong("php", "express", "django");
 
 var command = new RootCommand("Offers load to a session store, checks every answer, and prints rate and latency.")
 {
-    port, operation, dialect, basePath, connections, perConnection, rate, seconds, keys, valueBytes, seed, php,
+    port, operation, dialect, basePath, connections, perConnection, rate, seconds, keys, valueBytes, seed, framework,
 };
 command.SetAction(parsed =>
 {
-    var sessions = parsed.GetValue(php)
-        ? SessionSet.OfPhp(parsed.GetValue(keys), parsed.GetValue(valueBytes), parsed.GetValue(seed))
-        : new SessionSet(parsed.GetValue(keys), parsed.GetValue(valueBytes), parsed.GetValue(seed));
+    var (count, bytes) = (parsed.GetValue(keys), parsed.GetValue(valueBytes));
+    var sessions = parsed.GetValue(framework) switch
+    {
+        "php" => SessionSet.OfPhp(count, bytes, parsed.GetValue(seed)),
+        "express" => SessionSet.OfUsers(count, bytes),
+        "django" => SessionSet.OfDjango(count, bytes),
+        _ => new SessionSet(count, bytes, parsed.GetValue(seed)),
+    };
     var plan = new LoadPlan(
         parsed.GetValue(port),
         parsed.GetValue(dialect),

@@ -19,7 +19,19 @@ internal static class JsonMembers
     ) => TryFind(json, name, inner, out var text) ? text : [];
 
     /// <summary>Hashes the members at the top whose names may have one of these starts. Returns null unless this is an object.</summary>
-    public static ulong? HashOf(ReadOnlySpan<byte> json, byte[][] starts, ulong seed)
+    public static ulong? HashOf(ReadOnlySpan<byte> json, byte[][] starts, ulong seed) => Walk(json, starts, seed, selected: null);
+
+    /// <summary>Returns an object with only the members that <see cref="HashOf"/> hashes. Returns null unless this is an object.</summary>
+    public static byte[]? Select(ReadOnlySpan<byte> json, byte[][] starts)
+    {
+        List<byte> members = [];
+        return Walk(json, starts, seed: 0, members) is null
+            ? null
+            : [(byte)'{', .. members[Math.Min(1, members.Count)..], (byte)'}'];
+    }
+
+    /// <param name="selected">Gets each of these members after a comma.</param>
+    private static ulong? Walk(ReadOnlySpan<byte> json, byte[][] starts, ulong seed, List<byte>? selected)
     {
         if (json is not [(byte)'{', .., (byte)'}'])
         {
@@ -39,7 +51,13 @@ internal static class JsonMembers
                 }
 
                 reader.Skip();
-                seed = isWanted ? KeyNames.Hash(json[from..(int)reader.BytesConsumed], seed) : seed;
+                if (isWanted)
+                {
+                    var member = json[from..(int)reader.BytesConsumed];
+                    seed = KeyNames.Hash(member, seed);
+                    selected?.Add((byte)',');
+                    selected?.AddRange(member);
+                }
             }
 
             return seed;

@@ -27,7 +27,7 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
         var item =
             search.Names is [] ? null
             : session.Value.Fields is { } hash ? ReadHash(hash, format, search)
-            : search.MayBeIn(session.Value.Bytes) ? format.Read(Unpack(session.Value.Text, format))
+            : search.MayBeIn(session.Value.Bytes) ? format.Read(Narrow(session.Value.Text, format, search))
             : null;
         if (item is null)
         {
@@ -73,9 +73,11 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
         return seed;
     }
 
-    /// <summary>The hash of ASP.NET Core is stored as a string.</summary>
-    private static ReadOnlyMemory<byte> Unpack(ReadOnlyMemory<byte> text, SessionFormat format) =>
-        format.Field is not null && DistributedCacheText.Unpack(text) is [.., var data] ? data : text;
+    /// <summary>The part that can have a user. To skip the rest of JSON costs far less than to read it. ASP.NET Core's hash is stored as a string.</summary>
+    private static ReadOnlyMemory<byte> Narrow(ReadOnlyMemory<byte> text, SessionFormat format, Search search) =>
+        search.MayBeJson && JsonMembers.Select(text.Span, search.Names) is { } members ? members
+        : format.Field is not null && DistributedCacheText.Unpack(text) is [.., var data] ? data
+        : text;
 
     private static Item? ReadHash(HashValue hash, SessionFormat format, Search search)
     {

@@ -131,9 +131,10 @@ internal sealed class PickleItems(ByteReader reader)
                 (opcode == Opcode.Append ? Pop(1) : PopToMark()).ForEach(member => Top.Append(member));
                 break;
             case Opcode.SetItem or Opcode.SetItems:
-                foreach (var pair in (opcode == Opcode.SetItem ? Pop(2) : PopToMark()).Chunk(2))
+                var pairs = opcode == Opcode.SetItem ? Pop(2) : PopToMark();
+                for (var index = 0; index < pairs.Count; index += 2)
                 {
-                    Top.Add(pair[0], pair[^1]);
+                    Top.Add(pairs[index], pairs[Math.Min(index + 1, pairs.Count - 1)]);
                 }
 
                 break;
