@@ -25,9 +25,10 @@ internal sealed class DiskPace(TimeProvider time)
     private int _credit;
     private long _writeBegan = NoWrite;
 
-    public bool IsQuick =>
-        _credit >= NeededCredit
-        && (Volatile.Read(ref _writeBegan) is var began && (began == NoWrite || time.GetElapsedTime(began) < s_hangingWrite));
+    public bool IsQuick => _credit >= NeededCredit && !IsWriteHanging;
+
+    public bool IsWriteHanging =>
+        Volatile.Read(ref _writeBegan) is not NoWrite and var began && time.GetElapsedTime(began) >= s_hangingWrite;
 
     /// <summary>Returns the argument for <see cref="EndRead"/>.</summary>
     public long BeginRead() => time.GetTimestamp();

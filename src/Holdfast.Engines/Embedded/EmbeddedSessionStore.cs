@@ -10,7 +10,6 @@ using Holdfast.Engines.Embedded.RocksDb;
 using Holdfast.Engines.Features;
 using Holdfast.Storage;
 using Holdfast.Storage.Sealing;
-using Holdfast.Threading;
 
 namespace Holdfast.Engines.Embedded;
 
@@ -40,7 +39,6 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly long _minFreeBytes;
-    private Action? _commitLocks;
     private bool _disposed;
 
     private EmbeddedSessionStore(
@@ -99,7 +97,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         };
         _slack = new(this, slack: default, WriteAsync);
         _absences = new(folder.Opener.TombstoneEndMs ?? NowMs + Tombstone.OperatorLeadMs + Tombstone.RetentionMs, new(listing));
-        _quickRenewals = new(cache, _absences);
+        _quickRenewals = new(cache, _absences, pace);
         _locks = new(SessionLocks.LostUntilMs(_reader.ReadBlocking(RecordFamilies.LockHorizon.Key), NowMs), sync);
         CommitBatch batch = new(_current, recent, cache, renewals, ids) { Absences = _absences, Locks = _locks, Secrets = secrets };
         _commitThread = new CommitThread(
@@ -201,14 +199,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
             return new ValueTask<WriteResult>(WriteResult.Ok);
         }
 
-        bool onlyLocks = _locks.NeedsNoSync(changes.Span, nowMs);
-        ValueTask<WriteResult> result = Enqueue(new WriteRequest(changes) { OnlyRenews = onlyRenews }, wakes: !onlyLocks, cancellationToken);
-        if (onlyLocks)
-        {
-            SocketRound.RunAtEnd(_commitLocks ??= _commitThread.CommitLocksHere); // the locks of one round share a frame
-        }
-
-        return result;
+        return Enqueue(new WriteRequest(changes) { OnlyRenews = onlyRenews }, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -347,13 +338,10 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         }
     }
 
-    private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken) =>
-        Enqueue(request, wakes: true, cancellationToken);
-
-    private ValueTask<WriteResult> Enqueue(WriteRequest request, bool wakes, CancellationToken cancellationToken)
+    private ValueTask<WriteResult> Enqueue(WriteRequest request, CancellationToken cancellationToken)
     {
         Task<WriteResult> task = request.Begin(cancellationToken);
-        if (_queue.Add(request, wakes) is { } reason)
+        if (_queue.Add(request) is { } reason)
         {
             request.Refuse(WriteResult.Unavailable(reason));
         }

@@ -43,7 +43,7 @@ internal sealed class CommitBatch(
 
     public required KnownAbsences Absences { private get; init; }
 
-    public required SessionLocks Locks { get; init; }
+    public required SessionLocks Locks { private get; init; }
 
     public required ValueSecrets Secrets { private get; init; }
 

@@ -46,7 +46,6 @@ internal sealed class CommitThread(
     private readonly MergeThread _merges = new(journal, current, recovery);
     private Thread? _thread;
     private FailedBatch? _inDoubt;
-    private Predicate<WriteRequest>? _isQuick;
     private bool _wantsMerge;
     private long _mergedAtSpaceCheck;
     private volatile StopPreparation? _stop;
@@ -77,36 +76,6 @@ internal sealed class CommitThread(
             _thread!.Join, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>
-    /// Commits the waiting requests on the caller's thread, if the commit thread sleeps and they only take or release locks of sessions.
-    /// They need no sync, so two changes of threads would cost more than their commit. In any other case, this wakes the commit thread.
-    /// </summary>
-    public void CommitLocksHere()
-    {
-        if (queue.TryBorrowWriter())
-        {
-            try
-            {
-                recovery.HandleReport(Now);
-                if (recovery.Fault is null && !space.IsShort && !journal.IsFull(reserve.IsInUse) && renewals.ExcessBytes <= 0)
-                {
-                    queue.TakeIfAll(_taken, BatchMax, _isQuick ??= request => batch.Locks.AreCovered(request.Changes, NowMs));
-                }
-
-                if (_taken.Count > 0)
-                {
-                    Commit();
-                }
-            }
-            finally
-            {
-                queue.ReturnWriter();
-            }
-        }
-
-        queue.Wake();
-    }
-
     /// <summary>Waits for a merge that runs.</summary>
     public void Dispose() => _merges.Dispose();
 
@@ -116,7 +85,6 @@ internal sealed class CommitThread(
 
     private void Run()
     {
-        queue.BecomeWriter();
         while (true)
         {
             // Free space is also checked while there are no writes. Otherwise the store would stay unready after space is free again.

@@ -7,9 +7,10 @@ namespace Holdfast.Engines.Embedded.Commit;
 /// <summary>Applies a commit on its caller's thread, if it only renews keys and their stored expiries are late enough. Thread-safe.</summary>
 /// <remarks>
 /// A save of the stored bytes is such a renewal. Only the cache is asked for these bytes: the page has just read its session, so the cache
-/// has it, and no other save pays for a read.
+/// has it, and no other save pays for a read. A renewal writes its note to the kernel, which can block if the disk has stopped. So while
+/// the journal's write hangs, renewals wait behind it, and the socket thread stays free for reads.
 /// </remarks>
-internal sealed class QuickRenewals(ValueCache cache, KnownAbsences absences)
+internal sealed class QuickRenewals(ValueCache cache, KnownAbsences absences, DiskPace pace)
 {
     /// <summary>A longer pipeline goes to the commit thread.</summary>
     private const int MaxRenewals = 16;
@@ -31,7 +32,7 @@ internal sealed class QuickRenewals(ValueCache cache, KnownAbsences absences)
             guardsHold = guardsHold && onlyRenews && absences.Satisfy(changes[index], nowMs);
         }
 
-        return guardsHold && Renewal.TryApply(changes[..count], found, nowMs);
+        return guardsHold && !pace.IsWriteHanging && Renewal.TryApply(changes[..count], found, nowMs);
     }
 
     /// <param name="renewal">Null if the entry on the disk has no slack yet.</param>

@@ -10,7 +10,10 @@ namespace Holdfast.Engines.Embedded.Commit;
 /// page goes on running on another machine. So before the store grants such a lock, it syncs the <em>horizon</em>: a record that expires
 /// after all these locks, and that has the id of the machine's boot. A process that finds the horizon of another boot grants no lock of a
 /// session until that record has expired.
-/// <para>Only the commit thread uses this class, except for <see cref="FindWait"/> and <see cref="NeedsNoSync"/>.</para>
+/// <para>
+/// Even such a write can block, as on a frozen file system, so it belongs on the commit thread. On the socket thread, it gained a tenth at most.
+/// </para>
+/// <para>Only the commit thread uses this class, except for <see cref="FindWait"/>.</para>
 /// </remarks>
 /// <param name="lostUntilMs">Until this time, a page may hold a lock that a power cut has lost.</param>
 /// <param name="syncs">False with <see cref="Durability.Relaxed"/>, which promises nothing about a power cut.</param>
@@ -43,7 +46,9 @@ internal sealed class SessionLocks(long lostUntilMs, bool syncs)
     /// <summary>Returns the result for a commit that takes a lock too soon after a power cut, or else null. Its request then waits.</summary>
     public WriteResult? FindWait(in Change change, long nowMs) =>
         change is { IsSessionLock: true, Kind: ChangeKind.Put } && nowMs < lostUntilMs
-            ? WriteResult.Unavailable("the machine has crashed, so locks of sessions wait until the earlier ones have expired")
+            ? WriteResult.Unavailable(
+                "locks of sessions wait until 35 s after the machine's crash, because a page may still hold one"
+            )
             : null;
 
     /// <summary>Whether a commit only takes or releases brief locks of sessions. A proxy's receipt may be lost together with them.</summary>
@@ -66,10 +71,6 @@ internal sealed class SessionLocks(long lostUntilMs, bool syncs)
 
         return hasLock && syncs;
     }
-
-    /// <summary>Whether a commit needs no sync, not even that of a later horizon.</summary>
-    public bool AreCovered(ReadOnlySpan<Change> changes, long nowMs) =>
-        NeedsNoSync(changes, nowMs) && LastEndOf(changes) <= _horizonMs;
 
     /// <summary>Returns the put of a later horizon if the present one does not cover the new locks. That put must be synced.</summary>
     public Change? RenewHorizon(ReadOnlySpan<Change> changes, long nowMs)

@@ -9,10 +9,6 @@ namespace Holdfast.Engines.Embedded.Commit;
 internal sealed class WriteQueue(int capacity)
 {
     private readonly Lock _lock = new();
-
-    /// <summary>The commit thread holds this lock except while it sleeps. Whoever holds it may do that thread's work.</summary>
-    private readonly Lock _writer = new();
-
     private readonly Queue<WriteRequest> _requests = new();
     private readonly AutoResetEvent _wakeUp = new(initialState: false);
     private bool _isTakerAsleep;
@@ -21,8 +17,7 @@ internal sealed class WriteQueue(int capacity)
     public bool IsClosed => _isClosed;
 
     /// <summary>Returns null, or the reason why the request was not added.</summary>
-    /// <param name="wakes">False if the caller will call <see cref="TryBorrowWriter"/> or <see cref="Wake"/> soon.</param>
-    public string? Add(WriteRequest request, bool wakes = true)
+    public string? Add(WriteRequest request)
     {
         bool mustWake;
         lock (_lock)
@@ -33,8 +28,7 @@ internal sealed class WriteQueue(int capacity)
             }
 
             _requests.Enqueue(request);
-            mustWake = wakes && _isTakerAsleep;
-            _isTakerAsleep &= !mustWake;
+            (mustWake, _isTakerAsleep) = (_isTakerAsleep, false);
         }
 
         if (mustWake)
@@ -43,58 +37,6 @@ internal sealed class WriteQueue(int capacity)
         }
 
         return null;
-    }
-
-    /// <summary>Wakes the commit thread if it sleeps although requests wait.</summary>
-    public void Wake()
-    {
-        bool mustWake;
-        lock (_lock)
-        {
-            mustWake = _isTakerAsleep && _requests.Count > 0;
-            _isTakerAsleep &= !mustWake;
-        }
-
-        if (mustWake)
-        {
-            _wakeUp.Set();
-        }
-    }
-
-    /// <summary>The commit thread calls this first.</summary>
-    public void BecomeWriter() => _writer.Enter();
-
-    /// <summary>If the commit thread sleeps, this keeps it from working until <see cref="ReturnWriter"/>.</summary>
-    public bool TryBorrowWriter() => !_isClosed && !_writer.IsHeldByCurrentThread && _writer.TryEnter();
-
-    public void ReturnWriter() => _writer.Exit();
-
-    /// <summary>Takes all waiting requests if each of them is quick, and otherwise none.</summary>
-    public void TakeIfAll(List<WriteRequest> taken, int most, Predicate<WriteRequest> isQuick)
-    {
-        lock (_lock)
-        {
-            if (_requests.Count > most)
-            {
-                return;
-            }
-
-            foreach (WriteRequest request in _requests)
-            {
-                if (!isQuick(request))
-                {
-                    return;
-                }
-            }
-
-            while (_requests.TryDequeue(out WriteRequest? request))
-            {
-                if (request.TryTake())
-                {
-                    taken.Add(request);
-                }
-            }
-        }
     }
 
     /// <summary>Refuses further requests. Those that wait can still be taken.</summary>
@@ -115,9 +57,7 @@ internal sealed class WriteQueue(int capacity)
     {
         if (TryFallAsleep())
         {
-            _writer.Exit();
             _wakeUp.WaitOne(timeout);
-            _writer.Enter();
         }
 
         lock (_lock)
