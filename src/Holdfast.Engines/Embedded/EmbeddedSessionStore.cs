@@ -122,7 +122,7 @@ public sealed class EmbeddedSessionStore : IEntryStore, IAsyncDisposable
         _expiry = new ExpiryThread(folder.Clock, _reclaimer, () => notes.Sync(NowMs), logger);
         _expiry.Start();
         _commitThread.Start();
-        _spentTables = new(folder.Database, () => Room.BytesForValues);
+        _spentTables = new(folder.Database, () => FreeBytes - _minFreeBytes);
         _spentTables.Start();
     }
 

@@ -9,11 +9,14 @@ namespace Holdfast.Engines.Embedded.Files;
 /// erase them all, and each sync of the journal waits for that. So this class keeps the table files open. A deleted one then keeps its
 /// space, and has no name by which anything could still reach it. If the process dies, the kernel frees the rest.
 /// </remarks>
-/// <param name="spareBytes">Returns the room that the store has left. Without ample room, this class holds no file.</param>
+/// <param name="spareBytes">Returns the free space above <c>min_free_bytes</c>. The deleted files may take half as much.</param>
 internal sealed class SpentTables(string folder, Func<long> spareBytes) : IDisposable
 {
     /// <summary>If compactions delete faster than this class frees, the oldest files go at once.</summary>
-    public const long MaxSpentBytes = 1024 * 1024 * 1024;
+    private const long MaxSpentBytes = 1024 * 1024 * 1024;
+
+    /// <summary>With less spare room, this class holds no file. So RocksDB's deletes free their space at once.</summary>
+    public const long MinSpareBytes = 512 * 1024 * 1024;
 
     public const int StepBytes = 1024 * 1024;
 
@@ -45,7 +48,8 @@ internal sealed class SpentTables(string folder, Func<long> spareBytes) : IDispo
     /// <summary>Opens the new table files, and finds out which of the open ones are deleted.</summary>
     public void Look()
     {
-        var hasRoom = spareBytes() > 2 * MaxSpentBytes;
+        var spare = spareBytes();
+        var hasRoom = spare >= MinSpareBytes;
         var paths = hasRoom ? Directory.GetFiles(folder, "*.sst") : [];
         Array.Sort(paths, StringComparer.Ordinal);
         HashSet<string> newest = [.. paths.TakeLast(_maxHeld)];
@@ -53,7 +57,7 @@ internal sealed class SpentTables(string folder, Func<long> spareBytes) : IDispo
         {
             // A backup has its own names for these files, and must find them whole.
             _held.Remove(path);
-            if (Platform.Current.CountNames(file) == 0)
+            if (Platform.Current.CountNames(file) == 0 && !File.Exists(path))
             {
                 _spent.Add(file);
             }
@@ -63,14 +67,23 @@ internal sealed class SpentTables(string folder, Func<long> spareBytes) : IDispo
             }
         }
 
-        while (_spent.Count > 0 && (!hasRoom || SpentBytes > MaxSpentBytes))
+        while (_spent.Count > 0 && (!hasRoom || SpentBytes > Math.Min(MaxSpentBytes, spare / 2)))
         {
             DropOldest();
         }
 
         foreach (var path in newest.Where(path => !_held.ContainsKey(path)))
         {
-            _held[path] = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            // A file system that counts no names could not tell a deleted file from one that a backup still needs.
+            var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            if (Platform.Current.CountNames(file) > 0)
+            {
+                _held[path] = file;
+            }
+            else
+            {
+                file.Dispose();
+            }
         }
     }
 

@@ -69,7 +69,7 @@ public sealed class SpentTablesTests : IDisposable
         File.Delete(Table);
         _tables.Look();
 
-        _spareBytes = SpentTables.MaxSpentBytes;
+        _spareBytes = SpentTables.MinSpareBytes - 1;
         _tables.Look();
         _tables.Shrink();
 
