@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Holdfast.Options;
 using Holdfast.Protocols.Resp;
 using Holdfast.Protocols.Resp.Protocol;
+using Holdfast.Storage.Systems;
 
 namespace Holdfast.Proxy.Links;
 
@@ -70,6 +71,8 @@ public sealed class SocketNetwork : INetwork
         );
         try
         {
+            // TCP sends no keep-alive while data is unacknowledged. A subscriber on a dead trunk would then wait for a quarter of an hour.
+            Platform.Current.LimitUnacknowledgedTime(socket, TimeSpan.FromSeconds(KeepAliveSeconds));
             await Greeting.AskForTrunkAsync(stream, cancellationToken);
             return new(stream, () => ClientSockets.HasClosed(socket), _time);
         }

@@ -6,7 +6,7 @@ namespace Holdfast.Protocols.Resp.Trunks;
 /// </summary>
 /// <remarks>
 /// The owner reads the connection, and calls <see cref="Receive"/> and <see cref="Deliver"/> from one thread at a time. The other members
-/// are thread-safe. Each link may have only <see cref="TrunkLink.WindowBytes"/> unread, so the owner never waits for a link's reader.
+/// are thread-safe. Each link may have only a bounded amount unread, so the owner never waits for a link's reader.
 /// </remarks>
 public sealed class Trunk
 {
@@ -35,6 +35,11 @@ public sealed class Trunk
     public Action<TrunkLink>? Closed { get; init; }
 
     internal TrunkOutput Output { get; }
+
+    internal Overdraft Sent { get; } = Overdraft.OfSender();
+
+    /// <summary>Null on the proxy's side, which trusts its instances.</summary>
+    internal Overdraft? Received => Accept is null ? null : Overdraft.OfInstance;
 
     /// <summary>Returns null if the trunk has ended, or has used up its numbers.</summary>
     public TrunkLink? TryOpen()

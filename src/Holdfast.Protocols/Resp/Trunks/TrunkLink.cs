@@ -8,8 +8,11 @@ namespace Holdfast.Protocols.Resp.Trunks;
 /// <remarks>It takes only asynchronous calls, and no cancellation: to dispose of it ends all waits. A read of no bytes waits for input.</remarks>
 public sealed class TrunkLink : Stream, IValueTaskSource<int>
 {
-    /// <summary>The most that one side sends before the other side's reader has taken it.</summary>
+    /// <summary>One side may always send so much before the other side's reader has taken it. More needs the <see cref="Overdraft"/>.</summary>
     public const int WindowBytes = 64 * 1024;
+
+    /// <summary>Other links get their turn between two frames.</summary>
+    private const int MaxFrameBytes = 64 * 1024;
 
     private readonly Lock _lock = new();
     private readonly Trunk _trunk;
@@ -21,7 +24,9 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
     /// <summary>The bytes that have arrived since the last credit.</summary>
     private int _uncredited;
 
+    /// <summary>What is left of the window. Below zero, it is the link's part of the overdraft.</summary>
     private int _credit = WindowBytes;
+
     private TaskCompletionSource? _gotCredit;
     private ManualResetValueTaskSourceCore<int> _read;
 
@@ -121,21 +126,26 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
         ValueTaskSourceOnCompletedFlags flags
     ) => _read.OnCompleted(continuation, state, token, flags);
 
-    /// <exception cref="IOException">The other side has sent more than the window.</exception>
+    /// <exception cref="IOException">The other side has sent more than it may.</exception>
     internal void NoteData(ReadOnlySpan<byte> data)
     {
         lock (_lock)
         {
-            if ((_uncredited += data.Length) > WindowBytes)
+            if (_isDisposed)
             {
-                throw new IOException("The other side of a trunk has sent more than a link's window.");
+                return;
             }
 
-            if (!_isDisposed)
+            var excess = ExcessOf(_uncredited + data.Length) - ExcessOf(_uncredited);
+            var allowed = excess == 0 ? 0 : _trunk.Received?.Take(excess) ?? excess;
+            if (allowed < excess || ExcessOf(_uncredited + data.Length) > Overdraft.PerLinkBytes)
             {
-                _received.Add(data);
-                IsUnanswered = false;
+                _trunk.Received?.Return(allowed);
+                throw new IOException("The other side of a trunk has sent more than a link may have unread.");
             }
+
+            _received.Add(data);
+            (_uncredited, IsUnanswered) = (_uncredited + data.Length, false);
         }
     }
 
@@ -143,6 +153,7 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
     {
         lock (_lock)
         {
+            _trunk.Sent.Return(Math.Min(bytes, -_credit));
             _credit = Math.Min(_credit + bytes, WindowBytes);
             WakeWriter();
         }
@@ -190,7 +201,9 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
                 return;
             }
 
-            (_isDisposed, _taken) = (true, 0);
+            _trunk.Sent.Return(-_credit);
+            _trunk.Received?.Return(ExcessOf(_uncredited));
+            (_isDisposed, _taken, _credit, _uncredited) = (true, 0, 0, 0);
             _received.Dispose();
             WakeWriter();
         }
@@ -199,9 +212,11 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
         ContinueRead(inline: false);
     }
 
+    private static int ExcessOf(int uncredited) => Math.Max(0, uncredited - WindowBytes);
+
     private bool IsReadable() => !_received.Bytes.IsEmpty || _isClosedByPeer || _isDisposed;
 
-    /// <param name="credit">What to grant the other side. It waits until the buffer is empty, so that the buffer never exceeds the window.</param>
+    /// <param name="credit">What to grant the other side. It waits until the buffer is empty, so that the buffer stays bounded.</param>
     private int Take(Span<byte> buffer, out int credit)
     {
         var unread = _received.Bytes.Span[_taken..];
@@ -212,6 +227,7 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
         {
             _received.Dispose();
             credit = _uncredited >= WindowBytes / 2 ? _uncredited : 0;
+            _trunk.Received?.Return(ExcessOf(credit));
             (_taken, _uncredited) = (0, _uncredited - credit);
         }
 
@@ -237,14 +253,16 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
                 throw new IOException("The link has ended.");
             }
 
-            if (_credit == 0 || room is not null)
+            wanted = room is null ? Math.Min(Math.Min(wanted, MaxFrameBytes), _credit + Overdraft.PerLinkBytes) : 0;
+            var own = Math.Clamp(_credit, 0, wanted);
+            var count = own + (wanted > own ? _trunk.Sent.Take(wanted - own) : 0);
+            if (count == 0)
             {
                 var woken = (_gotCredit ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
                 wait = room is null ? woken : Task.WhenAny(woken, room);
                 return 0;
             }
 
-            var count = Math.Min(wanted, _credit);
             (_credit, IsUnanswered, wait) = (_credit - count, true, null);
             return count;
         }

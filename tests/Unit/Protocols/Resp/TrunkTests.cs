@@ -7,6 +7,8 @@ namespace Holdfast.Tests.Resp;
 /// <summary>Both ends of a trunk, with the test as the network between them.</summary>
 public sealed class TrunkTests
 {
+    private const int MostUnread = TrunkLink.WindowBytes + Overdraft.PerLinkBytes;
+
     private readonly Pipe _toInstance = new();
     private readonly Pipe _toProxy = new();
     private readonly List<TrunkLink> _accepted = [];
@@ -29,7 +31,7 @@ public sealed class TrunkTests
     public async Task Each_link_gets_its_own_bytes_in_their_order_however_the_network_cuts_them(int seed)
     {
         Random random = new(seed);
-        var sent = Enumerable.Range(0, 5).Select(_ => RandomBytes(random, random.Next(1, 5 * TrunkLink.WindowBytes))).ToList();
+        var sent = Enumerable.Range(0, 5).Select(_ => RandomBytes(random, random.Next(1, MostUnread + (5 * TrunkLink.WindowBytes)))).ToList();
         var links = sent.ConvertAll(_ => _proxy.TryOpen()!);
         Carry();
 
@@ -51,15 +53,31 @@ public sealed class TrunkTests
         var (slow, quick) = (_proxy.TryOpen()!, _proxy.TryOpen()!);
         Carry();
 
-        var blocked = _accepted[0].WriteAsync(new byte[TrunkLink.WindowBytes + 1], Token).AsTask();
+        var blocked = _accepted[0].WriteAsync(new byte[MostUnread + 1], Token).AsTask();
         await _accepted[1].WriteAsync("+OK"u8.ToArray(), Token);
         Carry();
 
         Assert.Equal(3, await quick.ReadAsync(new byte[10], Token));
         Assert.False(blocked.IsCompleted);
-        await slow.ReadExactlyAsync(new byte[TrunkLink.WindowBytes], Token);
+        await slow.ReadExactlyAsync(new byte[MostUnread], Token);
         Carry();
         await blocked;
+    }
+
+    [Fact]
+    public async Task Slow_readers_share_one_overdraft_and_give_it_back_when_they_close()
+    {
+        var links = Enumerable.Range(0, 6).Select(_ => _proxy.TryOpen()!).ToList();
+        Carry();
+
+        var writes = _accepted.ConvertAll(link => link.WriteAsync(new byte[MostUnread], Token).AsTask());
+        Carry();
+
+        Assert.Equal([true, true, true, true, false, false], writes.Select(write => write.IsCompleted));
+        await links[5].ReadExactlyAsync(new byte[TrunkLink.WindowBytes], Token);
+        await _accepted[0].DisposeAsync();
+        Carry();
+        await writes[5];
     }
 
     [Fact]
@@ -86,7 +104,7 @@ public sealed class TrunkTests
     {
         var link = _proxy.TryOpen()!;
         var reading = link.ReadAsync(new byte[1], Token).AsTask();
-        var writing = link.WriteAsync(new byte[TrunkLink.WindowBytes + 1], Token).AsTask();
+        var writing = link.WriteAsync(new byte[MostUnread + 1], Token).AsTask();
 
         (endsTrunk ? (Action)_proxy.End : link.Dispose)();
 
@@ -98,7 +116,7 @@ public sealed class TrunkTests
     [Theory]
     [InlineData(9, 1, 0)] // an unknown kind
     [InlineData(1, 1, 0)] // the same link again
-    [InlineData(2, 1, TrunkLink.WindowBytes + 1)]
+    [InlineData(2, 1, MostUnread + 1)]
     public void A_frame_that_breaks_the_protocol_is_refused(byte kind, int link, int count)
     {
         _instance.Receive(FrameOf(1, link: 1, count: 0));
