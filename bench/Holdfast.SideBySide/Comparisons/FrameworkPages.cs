@@ -65,7 +65,7 @@ internal static class FrameworkPages
 
     private static string Method(ComparisonRun run) =>
         $"""
-            `bench/run pages`, with {run.Sessions.Count:N0} sessions of {run.Sessions.ValueBytes:N0} bytes. Holdfast has the embedded store and
+            `bench/run pages`, with {run.Sessions.Count:N0} sessions of {run.Sessions.ValueBytes:N0} bytes. Holdfast is the native program, with the embedded store and
             its default settings. Its proxy reaches the instance over loopback, as in the guide for one machine. Redis {run.VersionOf(
                 "redis-server"
             )} and
