@@ -27,6 +27,10 @@ public readonly record struct RecognizedSession(Framework Framework, bool IsCert
     /// <summary>Whether Holdfast can drop the saves after a logout without dropping a login.</summary>
     public bool AllowsFinalLogout => IsListed || Framework.AllowsFinalLogouts;
 
+    /// <param name="shortened">From <see cref="UserFinder.Shorten"/>.</param>
+    public RecognizedSession With(byte[]? shortened) =>
+        shortened is null ? this : this with { Value = ValueView.Of(shortened.AsMemory()) };
+
     /// <summary>Returns null for a guest, for a value that cannot be read, and if the framework leaves the user's place to the application.</summary>
     /// <remarks>This reads the whole value, which takes much longer than to recognize it.</remarks>
     public string? ReadUser() => FindId(Framework.Format.Logins);

@@ -13,6 +13,8 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
     /// <summary>A longer text is no id, and no client could ask for it.</summary>
     public const int MaxIdLength = 1024;
 
+    private const int LargeBytes = 2048;
+
     private readonly IdAttribute[] _own = [.. ownAttributes.Select(name => new IdAttribute(name))];
     private readonly ConcurrentDictionary<Framework, Search> _searches = [];
 
@@ -27,7 +29,7 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
         var item =
             search.Names is [] ? null
             : session.Value.Fields is { } hash ? ReadHash(hash, format, search)
-            : search.MayBeIn(session.Value.Bytes) ? format.Read(Narrow(session.Value.Text, format, search))
+            : search.MayBeIn(session.Value.Bytes) ? format.Read(Unpack(session.Value.Text, format))
             : null;
         if (item is null)
         {
@@ -44,6 +46,12 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
         logins.RemoveRange(Math.Min(logins.Count, OwnerStamp.MaxOwners), Math.Max(0, logins.Count - OwnerStamp.MaxOwners));
         return logins;
     }
+
+    /// <summary>Returns a short value with the same users, so that a request passes over a large one only once. Null unless it is large JSON.</summary>
+    public byte[]? Shorten(in RecognizedSession session) =>
+        session.Value.Bytes.Length >= LargeBytes && SearchOf(session.Framework) is { MayBeJson: true } search
+            ? JsonMembers.Select(session.Value.Bytes, search.Names)
+            : null;
 
     /// <summary>Hashes all bytes on which <see cref="Find"/> depends, which is much faster than to read them.</summary>
     public ulong HashLogins(in RecognizedSession session, ulong seed)
@@ -73,11 +81,9 @@ public sealed class UserFinder(IReadOnlyList<string> ownAttributes)
         return seed;
     }
 
-    /// <summary>The part that can have a user. To skip the rest of JSON costs far less than to read it. ASP.NET Core's hash is stored as a string.</summary>
-    private static ReadOnlyMemory<byte> Narrow(ReadOnlyMemory<byte> text, SessionFormat format, Search search) =>
-        search.MayBeJson && JsonMembers.Select(text.Span, search.Names) is { } members ? members
-        : format.Field is not null && DistributedCacheText.Unpack(text) is [.., var data] ? data
-        : text;
+    /// <summary>The hash of ASP.NET Core is stored as a string.</summary>
+    private static ReadOnlyMemory<byte> Unpack(ReadOnlyMemory<byte> text, SessionFormat format) =>
+        format.Field is not null && DistributedCacheText.Unpack(text) is [.., var data] ? data : text;
 
     private static Item? ReadHash(HashValue hash, SessionFormat format, Search search)
     {

@@ -115,6 +115,9 @@ public sealed class KeySlot
     /// <summary>Null unless the value that it puts or renews is a session. Call <see cref="Recognize"/> first.</summary>
     public RecognizedSession? Session { get; private set; }
 
+    /// <summary>What <see cref="UserFinder.Shorten"/> has left of the <see cref="Session"/>; null if nobody has asked, or it is not shorter.</summary>
+    public byte[]? Shortened { get; set; }
+
     /// <inheritdoc cref="Storage.Change.Owners"/>
     public OwnerStamp? Owners { get; set; }
 
@@ -200,7 +203,7 @@ public sealed class KeySlot
         (ExpiresAtMs, Terms, Role, Order, DroppedBy) = (0, default, ExpiryRole.Plain, KeyOrder.Untouched, null);
         (DeletedBy, StaysMissing, IsRenamed, HasNamedTtl) = (null, false, false, false);
         (IsShared, Session, _isRecognized, _isNoSession, FinalLogout) = (false, null, false, false, null);
-        (Owners, EarlierOwners) = (null, null);
+        (Owners, EarlierOwners, Shortened) = (null, null, null);
     }
 
     public void Pin() => IsPinned = true;
@@ -300,7 +303,7 @@ public sealed class KeySlot
     {
         (Terms, HasNamedTtl) = (Terms with { MayBeLate = false }, HasNamedTtl && expiresAtMs == ExpiresAtMs);
         (Change, Value, ExpiresAtMs, DeletedBy) = (kind, value, expiresAtMs, deletedBy);
-        (Session, _isRecognized, Owners) = (null, false, null);
+        (Session, _isRecognized, Owners, Shortened) = (null, false, null, null);
         WrittenBytes = kind == ChangeKind.Put ? value?.Size ?? 0 : 0;
     }
 

@@ -44,7 +44,7 @@ public sealed class IndexChanges(UserIndex index, Transaction transaction, Index
             ? ValueView.Of(await ((IHashValue)slot.Value!).SelectAsync(index.Finder.FieldsOfLargeHash))
             : slot.View;
         var session = index.Recognizer.Recognize(slot.Key, view);
-        var users = session is null ? [] : index.UsersOf(slot.Key, session.Value);
+        var users = session is null ? [] : index.UsersOf(slot.Key, session.Value.With(slot.Shortened));
         var stored = await ReadStampAsync(slot);
         if (users is [])
         {

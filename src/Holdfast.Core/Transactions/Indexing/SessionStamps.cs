@@ -34,7 +34,8 @@ internal static class SessionStamps
             return true;
         }
 
-        if (index.OwnersOf(slot.Key, session) is not [_, ..] owners)
+        slot.Shortened = index.Finder.Shorten(session);
+        if (index.OwnersOf(slot.Key, session.With(slot.Shortened)) is not [_, ..] owners)
         {
             return slot.IsRead || !index.Seen.HasUser(slot.Key, nowMs);
         }
