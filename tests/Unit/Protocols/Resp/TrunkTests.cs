@@ -31,7 +31,10 @@ public sealed class TrunkTests
     public async Task Each_link_gets_its_own_bytes_in_their_order_however_the_network_cuts_them(int seed)
     {
         Random random = new(seed);
-        var sent = Enumerable.Range(0, 5).Select(_ => RandomBytes(random, random.Next(1, MostUnread + (5 * TrunkLink.WindowBytes)))).ToList();
+        var sent = Enumerable
+            .Range(0, 5)
+            .Select(_ => RandomBytes(random, random.Next(1, MostUnread + (5 * TrunkLink.WindowBytes))))
+            .ToList();
         var links = sent.ConvertAll(_ => _proxy.TryOpen()!);
         Carry();
 
