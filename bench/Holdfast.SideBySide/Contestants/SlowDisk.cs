@@ -28,6 +28,7 @@ internal static unsafe partial class SlowDisk
     /// <exception cref="InvalidOperationException">The kernel refuses the filter.</exception>
     public static T StartIf<T>(bool isSlow, Func<T> start) => isSlow ? StartFiltered(start) : start();
 
+#pragma warning disable VSTHRD002 // The benchmark has no context, and does nothing else meanwhile.
     private static T StartFiltered<T>(Func<T> start) =>
         Task
             .Factory.StartNew(
@@ -47,6 +48,7 @@ internal static unsafe partial class SlowDisk
             )
             .GetAwaiter()
             .GetResult();
+#pragma warning restore VSTHRD002
 
     private static int FilterThisThread()
     {

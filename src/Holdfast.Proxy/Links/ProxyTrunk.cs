@@ -42,7 +42,7 @@ internal sealed class ProxyTrunk
     }
 
     /// <summary>A relay repeats its commands on a new link if the old one is silent, as behind a firewall. That link needs a new connection.</summary>
-    private void NoteClosed(TrunkLink link)
+    private void NoteClosed(LinkStream link)
     {
         if (link.IsUnanswered && _time.GetElapsedTime(Volatile.Read(ref _receivedAt)) >= s_silence)
         {

@@ -88,8 +88,8 @@ internal sealed class TrunkPool(
     }
 
     private bool IsOver(Attempt attempt) =>
-        attempt.Trunk.IsCompletedSuccessfully
-            ? !attempt.Trunk.Result.TakesLinks
+        attempt.Trunk is { IsCompletedSuccessfully: true, Result: var trunk }
+            ? !trunk.TakesLinks
             : attempt.Trunk.IsCompleted || time.GetElapsedTime(attempt.BeganAt) > s_freshAttempt;
 
     private async Task<ProxyTrunk> ConnectAsync(InstanceAddress address)

@@ -13,26 +13,26 @@ public sealed class Trunk
     private static readonly TimeSpan s_closeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<int, TrunkLink> _links = [];
+    private readonly Dictionary<int, LinkStream> _links = [];
     private readonly Action _abort;
     private int _lastNumber;
     private bool _hasEnded;
 
     // Only the owner's thread uses these.
     private readonly byte[] _header = new byte[Frame.Bytes];
-    private readonly List<TrunkLink> _opened = [];
-    private readonly List<TrunkLink> _readable = [];
+    private readonly List<LinkStream> _opened = [];
+    private readonly List<LinkStream> _readable = [];
     private int _headerBytes;
-    private (TrunkLink? Link, int Left) _data;
+    private (LinkStream? Link, int Left) _data;
 
     /// <param name="abort">Closes the connection at once. The owner's read then ends, and it calls <see cref="End"/>.</param>
     public Trunk(Stream stream, Action abort) => (_abort, Output) = (abort, new(stream, abort));
 
     /// <summary>Gets each link that the other side opens. Null on the proxy's side.</summary>
-    public Action<TrunkLink>? Accept { get; init; }
+    public Action<LinkStream>? Accept { get; init; }
 
     /// <summary>Is called after this side has closed a link.</summary>
-    public Action<TrunkLink>? Closed { get; init; }
+    public Action<LinkStream>? Closed { get; init; }
 
     internal TrunkOutput Output { get; }
 
@@ -42,9 +42,9 @@ public sealed class Trunk
     internal Overdraft? Received => Accept is null ? null : Overdraft.OfInstance;
 
     /// <summary>Returns null if the trunk has ended, or has used up its numbers.</summary>
-    public TrunkLink? TryOpen()
+    public LinkStream? TryOpen()
     {
-        TrunkLink link;
+        LinkStream link;
         lock (_lock)
         {
             if (_hasEnded || _lastNumber == int.MaxValue)
@@ -137,7 +137,7 @@ public sealed class Trunk
         _abort();
     }
 
-    internal void Remove(TrunkLink link)
+    internal void Remove(LinkStream link)
     {
         // The frame comes first, so that it is sent even if this was the last link.
         Output.Add(new(FrameKind.Close, link.Number));
@@ -151,7 +151,7 @@ public sealed class Trunk
 
     private void Begin(Frame frame)
     {
-        TrunkLink? link; // null if this side has closed it
+        LinkStream? link; // null if this side has closed it
         lock (_lock)
         {
             link = _links.GetValueOrDefault(frame.Link);
@@ -179,7 +179,7 @@ public sealed class Trunk
         }
     }
 
-    private void NoteReadable(TrunkLink? link)
+    private void NoteReadable(LinkStream? link)
     {
         if (link is not null && (_readable is not [.., var last] || last != link))
         {

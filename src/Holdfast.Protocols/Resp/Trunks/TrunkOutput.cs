@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Protocols.Resp.Connections;
 using Holdfast.Protocols.Resp.Protocol;
 using Holdfast.Threading;
@@ -6,6 +7,7 @@ namespace Holdfast.Protocols.Resp.Trunks;
 
 /// <summary>Collects the frames of all links of a trunk, and sends those of one round of the socket thread together. Thread-safe.</summary>
 /// <param name="fail">Is called if the stream has failed, or if the other side does not read.</param>
+[SuppressMessage("Design", "CA1001", Justification = "Each buffer gives its memory back when its frames have left.")]
 internal sealed class TrunkOutput(Stream stream, Action fail)
 {
     /// <summary>So many frames leave without waiting for the end of the round. The other side then works while this one still does.</summary>

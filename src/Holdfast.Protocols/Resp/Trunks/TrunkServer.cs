@@ -70,7 +70,7 @@ public sealed class TrunkServer
         return hasWaited;
     }
 
-    private async Task ServeAsync(TrunkLink link)
+    private async Task ServeAsync(LinkStream link)
     {
         var wire = _connection.Wire;
         Interlocked.Increment(ref _running);

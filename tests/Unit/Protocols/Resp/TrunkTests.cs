@@ -5,13 +5,13 @@ using Xunit;
 namespace Holdfast.Tests.Resp;
 
 /// <summary>Both ends of a trunk, with the test as the network between them.</summary>
-public sealed class TrunkTests
+public sealed class TrunkTests : IDisposable
 {
-    private const int MostUnread = TrunkLink.WindowBytes + Overdraft.PerLinkBytes;
+    private const int MostUnread = LinkStream.WindowBytes + Overdraft.PerLinkBytes;
 
     private readonly Pipe _toInstance = new();
     private readonly Pipe _toProxy = new();
-    private readonly List<TrunkLink> _accepted = [];
+    private readonly List<LinkStream> _accepted = [];
     private readonly Trunk _proxy;
     private readonly Trunk _instance;
     private bool _isAborted;
@@ -24,6 +24,12 @@ public sealed class TrunkTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    public void Dispose()
+    {
+        _toInstance.Dispose();
+        _toProxy.Dispose();
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -33,7 +39,7 @@ public sealed class TrunkTests
         Random random = new(seed);
         var sent = Enumerable
             .Range(0, 5)
-            .Select(_ => RandomBytes(random, random.Next(1, MostUnread + (5 * TrunkLink.WindowBytes))))
+            .Select(_ => RandomBytes(random, random.Next(1, MostUnread + (5 * LinkStream.WindowBytes))))
             .ToList();
         var links = sent.ConvertAll(_ => _proxy.TryOpen()!);
         Carry();
@@ -77,7 +83,7 @@ public sealed class TrunkTests
         Carry();
 
         Assert.Equal([true, true, true, true, false, false], writes.Select(write => write.IsCompleted));
-        await links[5].ReadExactlyAsync(new byte[TrunkLink.WindowBytes], Token);
+        await links[5].ReadExactlyAsync(new byte[LinkStream.WindowBytes], Token);
         await _accepted[0].DisposeAsync();
         Carry();
         await writes[5];
@@ -158,7 +164,7 @@ public sealed class TrunkTests
         return bytes;
     }
 
-    private static async Task WriteAndCloseAsync(TrunkLink link, byte[] bytes)
+    private static async Task WriteAndCloseAsync(LinkStream link, byte[] bytes)
     {
         foreach (var part in bytes.Chunk(20_000))
         {
@@ -168,7 +174,7 @@ public sealed class TrunkTests
         await link.DisposeAsync();
     }
 
-    private static async Task<byte[]> ReadAllAsync(TrunkLink link)
+    private static async Task<byte[]> ReadAllAsync(LinkStream link)
     {
         List<byte> all = [];
         var buffer = new byte[7000];

@@ -6,7 +6,7 @@ namespace Holdfast.Protocols.Resp.Trunks;
 
 /// <summary>One link on a <see cref="Trunk"/>. It behaves as the stream of a socket, with one read and one write at a time.</summary>
 /// <remarks>It takes only asynchronous calls, and no cancellation: to dispose of it ends all waits. A read of no bytes waits for input.</remarks>
-public sealed class TrunkLink : Stream, IValueTaskSource<int>
+public sealed class LinkStream : Stream, IValueTaskSource<int>
 {
     /// <summary>One side may always send so much before the other side's reader has taken it. More needs the <see cref="Overdraft"/>.</summary>
     public const int WindowBytes = 64 * 1024;
@@ -36,7 +36,7 @@ public sealed class TrunkLink : Stream, IValueTaskSource<int>
     private volatile bool _isClosedByPeer;
     private bool _isDisposed;
 
-    internal TrunkLink(Trunk trunk, int number) => (_trunk, Number) = (trunk, number);
+    internal LinkStream(Trunk trunk, int number) => (_trunk, Number) = (trunk, number);
 
     /// <summary>Whether the other side has closed the link, or the trunk has ended. Data from before that may still be unread.</summary>
     public bool IsClosedByPeer => _isClosedByPeer;
