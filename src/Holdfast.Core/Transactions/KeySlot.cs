@@ -115,7 +115,7 @@ public sealed class KeySlot
     /// <summary>Null unless the value that it puts or renews is a session. Call <see cref="Recognize"/> first.</summary>
     public RecognizedSession? Session { get; private set; }
 
-    /// <summary>What <see cref="UserFinder.Shorten"/> has left of the <see cref="Session"/>; null if nobody has asked, or it is not shorter.</summary>
+    /// <summary>The members of a large JSON session that can name a user. Null for other values, and before <see cref="UserFinder.Shorten"/> has run.</summary>
     public byte[]? Shortened { get; set; }
 
     /// <inheritdoc cref="Storage.Change.Owners"/>

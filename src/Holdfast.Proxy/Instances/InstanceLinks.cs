@@ -22,7 +22,7 @@ public sealed class InstanceLinks(ProxiedInstance instance, INetwork network, Bu
     /// <summary>The clients that have a link to the instance.</summary>
     public int Clients => Volatile.Read(ref _clients);
 
-    /// <summary>Opens a link for a probe. It has a connection of its own, so that no client can hold it up.</summary>
+    /// <summary>Opens a link for a probe. The link uses no trunk, so clients cannot delay the probe.</summary>
     public Task<Link> ConnectAsync(CancellationToken cancellationToken) =>
         Link.OpenAsync(network.ConnectAsync(instance.Address, cancellationToken), budget, cancellationToken);
 

@@ -6,8 +6,8 @@ namespace Holdfast.Engines.Embedded.Commit;
 
 /// <summary>Applies a commit on its caller's thread, if it only renews keys and their stored expiries are late enough. Thread-safe.</summary>
 /// <remarks>
-/// A save of the stored bytes is such a renewal. Only the cache is asked for these bytes: the page has just read its session, so the cache
-/// has it, and no other save pays for a read. A renewal writes its note to the kernel, which can block if the disk has stopped. So while
+/// A save of the stored bytes is such a renewal. This class compares a save only with the cache, so a save never causes a read.
+/// A page reads its session before the save, so the cache usually has the session. A renewal writes its note to the kernel, which can block if the disk has stopped. So while
 /// the journal's write hangs, renewals wait behind it, and the socket thread stays free for reads.
 /// </remarks>
 internal sealed class QuickRenewals(ValueCache cache, KnownAbsences absences, DiskPace pace)

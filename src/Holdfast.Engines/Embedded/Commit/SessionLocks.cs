@@ -7,8 +7,8 @@ namespace Holdfast.Engines.Embedded.Commit;
 /// <summary>Lets a framework take and release the lock of a session without a sync. This class does no I/O.</summary>
 /// <remarks>
 /// The journal's frame is in the kernel before the reply, so the lock survives the death of the process. A power cut can lose it, while its
-/// page goes on running on another machine. So before the store grants such a lock, it syncs the <em>horizon</em>: a record that expires
-/// after all these locks, and that has the id of the machine's boot. A process that finds the horizon of another boot grants no lock of a
+/// page goes on running on another machine. So the store first syncs a record, the <em>horizon</em>. The horizon expires
+/// after every unsynced lock, and contains the id of the machine's boot. A process that finds the horizon of another boot grants no lock of a
 /// session until that record has expired.
 /// <para>
 /// Even such a write can block, as on a frozen file system, so it belongs on the commit thread. On the socket thread, it gained a tenth at most.

@@ -5,8 +5,8 @@ namespace Holdfast.Engines.Embedded.Files;
 
 /// <summary>Frees the space of the table files that RocksDB has deleted, a mebibyte at a time.</summary>
 /// <remarks>
-/// A compaction deletes hundreds of megabytes at once. A file system with the option <c>discard</c>, as most clouds set it, then has the disk
-/// erase them all, and each sync of the journal waits for that. So this class keeps the table files open. A deleted one then keeps its
+/// A compaction deletes hundreds of megabytes at once. With the mount option <c>discard</c>, the disk then erases the freed space.
+/// Each sync of the journal waits until the erasing ends. So this class keeps the table files open. A deleted one then keeps its
 /// space, and has no name by which anything could still reach it. If the process dies, the kernel frees the rest.
 /// </remarks>
 /// <param name="spareBytes">Returns the free space above <c>min_free_bytes</c>. The deleted files may take half as much.</param>
